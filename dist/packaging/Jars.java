@@ -4,15 +4,16 @@ import org.w3c.dom.Node;
 
 /// The steps of `dist/packaging/package` that read and write jars.
 ///
-/// Jars are written without compression. The archive around them then finds what their classes have
-/// in common, and becomes smaller.
+/// Jars are written without compression. The enclosing archive can then compress across their
+/// classes, which makes the archive smaller.
 final class Jars {
   private static final Pattern NATIVE = Pattern.compile(".*\\.(a|so|so_\\w+|dll|dylib|jnilib)");
   private static final Pattern LEGAL =
       Pattern.compile("(?i)(?!.*\\.class$).*(licen[cs]e|notice|copying).*");
   private static final LocalDateTime TIME = LocalDateTime.of(2000, 1, 1, 0, 0);
 
-  /// @param arguments `libraries` or `program`, the folder to write to, and the class path entries
+  /// @param arguments the mode (`libraries` or `program`), the output folder, and the class path
+  ///   entries
   void main(String[] arguments) throws Exception {
     Path folder = Path.of(arguments[1]);
     List<Path> entries = Stream.of(arguments).skip(2).map(Path::of).toList();
@@ -23,8 +24,9 @@ final class Jars {
     }
   }
 
-  /// Splits jars from a Maven repository into classes, native libraries and licenses. Prints a line
-  /// for each with group, name, version, classifier, SHA-256 and licenses, separated by `|`.
+  /// Splits jars from a Maven repository into classes, native libraries and licenses. Prints one
+  /// line per jar with its group, name, version, classifier, SHA-256 and licenses, separated by
+  /// `|`.
   private void libraries(Path work, List<Path> jars) throws Exception {
     for (Path jar : jars) {
       String name = jar.getFileName().toString();
@@ -43,7 +45,8 @@ final class Jars {
     }
   }
 
-  /// Where a native library goes, under the name that its loader tries. Empty for other systems.
+  /// Returns the target path of a native library, with the file name that its loader looks for.
+  /// Returns empty unless the library is for Linux on amd64 or arm64.
   private Optional<String> nativePlace(String path) {
     String name = Path.of(path).getFileName().toString();
     String place = "/relais/native/" + name.replaceFirst("\\.so_.*", ".so");
@@ -101,7 +104,8 @@ final class Jars {
     return nodes.map(node -> node.getTextContent().strip().replaceAll("\\s+", " ")).toList();
   }
 
-  /// Joins the modules of Relais into one jar, whose manifest lists the libraries in a fixed order.
+  /// Merges the modules of Relais into one jar, whose manifest lists the libraries in a fixed
+  /// order.
   private void program(Path home, List<Path> modules) throws IOException {
     String ofOneJar = "META-INF/(MANIFEST|maven).*|module-info.class";
     SortedMap<String, byte[]> files = new TreeMap<>();

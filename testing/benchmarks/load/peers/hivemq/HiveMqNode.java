@@ -3,8 +3,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
 
-/// HiveMQ Community Edition as one process, a peer of the benchmarks: `HiveMqNode FOLDER`, which has `conf/config.xml` and gets `data`.
-/// Embedded it lets every client in; as a server of its own it would need an extension for that.
+/// Runs HiveMQ Community Edition as a process, for comparison in the benchmarks. Usage: `HiveMqNode
+/// FOLDER`, where the folder contains `conf/config.xml` and receives the `data` directory. Embedded
+/// HiveMQ accepts every client, whereas the standalone server would need an extension for that.
 final class HiveMqNode {
     public static void main(String[] args) throws Exception {
         Path folder = Path.of(args[0]);

@@ -4,8 +4,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
 
-/// Moquette as one process, a peer of the benchmarks: `MoquetteNode FOLDER`, which has `moquette.properties`. It has no program of its own
-/// on Maven Central, only the broker that others embed.
+/// Runs Moquette as a process, for comparison in the benchmarks. Usage: `MoquetteNode FOLDER`,
+/// where the folder contains `moquette.properties`. Maven Central has only the embeddable Moquette
+/// broker, not a standalone program.
 final class MoquetteNode {
     public static void main(String[] args) throws IOException, InterruptedException {
         Properties settings = new Properties();

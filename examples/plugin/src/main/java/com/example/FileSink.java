@@ -15,7 +15,7 @@ import java.util.List;
 
 /** Appends a line for each number to a file. */
 public record FileSink(
-    // Not through the API, which could then write to any file.
+    // Cannot be set through the API, because API users could then write to any file.
     @Key(value = "The file.", example = "/var/lib/relais/points.txt", setBy = SetBy.FILE) Path path,
     @Key(value = "What stands between the columns.", defaultValue = ";") String separator)
     implements Sink.Settings {

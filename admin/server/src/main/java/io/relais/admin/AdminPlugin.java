@@ -4,7 +4,7 @@ import io.relais.spi.Extension;
 import io.relais.spi.Plugin;
 import java.util.List;
 
-/// The dashboard, the REST API and metrics.
+/// The plugin that provides the dashboard, the REST API and metrics.
 public final class AdminPlugin implements Plugin {
   @Override
   public String name() {

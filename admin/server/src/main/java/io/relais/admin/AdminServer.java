@@ -91,8 +91,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The admin listener. It serves the dashboard, the REST API, metrics and health checks.
 ///
-/// Owner: the caller that started it, who must close it. Limits: those of [WebServer] and
-/// [ApiRouter].
+/// Owner: the caller that started it, who must close it. Limits: see [WebServer] and [ApiRouter].
 public final class AdminServer implements AdminListener {
 
   public static final String PASSWORD_FILE = PasswordResets.FIRST_PASSWORD_FILE;
@@ -102,7 +101,7 @@ public final class AdminServer implements AdminListener {
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("relais-admin-timer").factory());
-  // Separate threads, so that clients cannot keep administrators waiting.
+  // Sign-ins have their own hashing thread, so that MQTT logins cannot delay administrators.
   private final Passwords signIns = new Passwords("relais-sign-ins-", 1);
   private final Node node;
   private final Administration broker;
@@ -119,9 +118,10 @@ public final class AdminServer implements AdminListener {
   private final @Nullable OtlpExporter otlp;
   private final @Nullable String firstSignIn;
 
-  /// Opens the listener. The node is reported as not ready until [Node#isReady].
+  /// Opens the listener. The node is reported as not ready until [Node#isReady] returns true.
   ///
-  /// @throws IOException with the address and the problem
+  /// @throws IOException if the listener cannot be opened. The message names the address and the
+  ///   problem
   AdminServer(Node node) throws IOException {
     this.node = node;
     broker = node.broker().administration();
@@ -193,7 +193,7 @@ public final class AdminServer implements AdminListener {
                 OtlpSettings.of(collector), metrics, broker.store().node(), version, node.clock());
   }
 
-  /// The calls of the kernel, and then those of the features.
+  /// Registers the endpoints of the kernel, and then the endpoints of the features.
   private Operations routes(
       RemoteWatches watches, TopicWatch topics, TrustedProxies proxies, boolean knownPassword) {
     AuditLog audit = node.api().audit();
@@ -266,7 +266,7 @@ public final class AdminServer implements AdminListener {
         timer);
   }
 
-  /// Not on the timer's thread, because it waits for the store.
+  /// Runs the sweep on its own thread, because it waits for the store and must not block the timer.
   private void sweepTraces() {
     var unused = Threads.light().start(() -> traces.sweep(node.clock().instant()));
   }
@@ -296,9 +296,10 @@ public final class AdminServer implements AdminListener {
     }
   }
 
-  /// Makes sure that only the person who started a new node can sign in for the first time.
+  /// Ensures that only the person who started a new node can sign in for the first time.
   ///
-  /// @return a line that tells this person how to sign in; null if somebody has signed in before
+  /// @return instructions for the first sign-in, or null if none are needed because the password is
+  ///   already set
   private @Nullable String firstSignIn(
       AdminConfiguration settings, @Nullable Path data, boolean loopback) throws IOException {
     if (!accounts.isFresh()) {
@@ -321,7 +322,7 @@ public final class AdminServer implements AdminListener {
     String generatedPassword = Accounts.randomPassword();
     if (!accounts.create(
         Accounts.FIRST, Role.ADMINISTRATOR, generatedPassword, node.clock().instant())) {
-      return null; // another node was first, and has told its password
+      return null; // another node created the account first and reported its password
     }
     return "The first password of the account 'admin' is "
         + (data == null ? generatedPassword : "in " + write(data, generatedPassword));

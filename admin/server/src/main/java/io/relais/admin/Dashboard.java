@@ -31,17 +31,18 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the dashboard. The build puts its files into the class path, with a compressed version of
-/// each. All pages of the dashboard have the same HTML file.
+/// Serves the dashboard. The build puts the dashboard's files on the class path, with a compressed
+/// version of each. All pages of the dashboard share one HTML file.
 ///
-/// Browsers may only use what the dashboard needs: files from this origin, the API, and WebSocket
-/// connections to this host, because MQTT listeners have other ports.
+/// The content security policy allows only what the dashboard needs: files from this origin, the
+/// API, and WebSocket connections to any port of this host, because MQTT listeners use other ports.
 ///
-/// Owner: each request has a virtual thread. Limits: a file is loaded when somebody first asks for
-/// it, because loading all of them would make the start a fifth of a second slower. Together they
-/// have one and a half megabytes. Files of the manual are read for each request, and never kept.
+/// Owner: each request runs on its own virtual thread. Limits: a file is loaded and cached on its
+/// first request, because loading all files would delay startup by a fifth of a second. The files
+/// total one and a half megabytes. Files of the manual are read for each request and never cached.
 final class Dashboard implements WebServer.Handler {
-  /// The folder in the class path. Its file `files.txt` lists all others, except for the manual.
+  /// The class path folder of the dashboard. Its `files.txt` lists all other files, except the
+  /// manual.
   private static final String FOLDER = "io/relais/dashboard/web/";
 
   private static final String LIST = "files.txt";
@@ -52,7 +53,8 @@ final class Dashboard implements WebServer.Handler {
 
   private static final String MANUAL = "/manual";
 
-  /// The path of a file of the manual. No segment starts with a dot, so it cannot leave the folder.
+  /// Matches the path of a file of the manual. No segment may start with a dot, which prevents path
+  /// traversal.
   private static final Pattern MANUAL_FILE =
       Pattern.compile(
           MANUAL + "(/[\\w-]{1,100}){0,3}/[\\w-][\\w.-]{0,200}\\.(html|css|js|json|svg|png)");
@@ -74,8 +76,8 @@ final class Dashboard implements WebServer.Handler {
           Map.entry("woff2", "font/woff2"),
           Map.entry("woff", "font/woff"));
 
-  /// A host name, an IPv4 address, or an IPv6 address in brackets, with an optional port. It is
-  /// copied into a header, so nothing else is allowed.
+  /// Matches a host name, an IPv4 address, or an IPv6 address in brackets, with an optional port.
+  /// The host is copied into a response header, so nothing else is allowed.
   private static final Pattern HOST =
       Pattern.compile(
           "([A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?(\\.[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?){0,126}"
@@ -91,7 +93,7 @@ final class Dashboard implements WebServer.Handler {
                   + " gyroscope=(), magnetometer=(), microphone=(), midi=(), payment=(),"
                   + " publickey-credentials-get=(), usb=(), xr-spatial-tracking=()");
 
-  /// A quality value that means "not accepted".
+  /// Matches the quality value `q=0`, which means "not accepted".
   private static final Pattern NEVER = Pattern.compile("\\s*q\\s*=\\s*0(\\.0*)?\\s*");
 
   private static final byte[] WITHOUT =
@@ -121,7 +123,8 @@ final class Dashboard implements WebServer.Handler {
     }
   }
 
-  /// @param zipped the name of the compressed file; null if it would not be smaller
+  /// @param zipped the name of the compressed file, or null if compression would not make the file
+  ///   smaller
   private record WebFile(String name, String type, String cache, @Nullable String zipped) {}
 
   private final ClassLoader classes;
@@ -130,7 +133,8 @@ final class Dashboard implements WebServer.Handler {
   private final Map<String, WebFile> files = new HashMap<>();
   private final Map<String, Form> read = new ConcurrentHashMap<>();
 
-  /// @param classes finds the files. There are none if the program was built without the dashboard
+  /// @param classes the class loader that provides the files. There are no files if the program was
+  ///   built without the dashboard
   Dashboard(ClassLoader classes, TrustedProxies proxies, @Nullable Duration hsts)
       throws IOException {
     this.hsts = hsts;
@@ -143,7 +147,8 @@ final class Dashboard implements WebServer.Handler {
     }
     JarFile jar = jarOf(classes.getResource(FOLDER + LIST));
     for (String name : names) {
-      // The class loader would search all jars for each of the hundreds of files.
+      // Check the jar directly. The class loader would search all jars for each of the hundreds of
+      // files.
       boolean isInJar = jar != null && jar.getEntry(FOLDER + name) != null;
       if (!isInJar && classes.getResource(FOLDER + name) == null) {
         throw new IOException(
@@ -186,7 +191,8 @@ final class Dashboard implements WebServer.Handler {
     return content;
   }
 
-  /// The jar is shared with the class loader, so it must stay open.
+  /// Returns the jar that contains the resource, or null. The jar is shared with the class loader,
+  /// so do not close it.
   private static @Nullable JarFile jarOf(@Nullable URL resource) throws IOException {
     return resource != null
             && resource.openConnection() instanceof JarURLConnection inJar
@@ -222,7 +228,7 @@ final class Dashboard implements WebServer.Handler {
     }
     headers.set(
         "Content-Security-Policy", policy(host, Objects.requireNonNullElse(ancestors, "'none'")));
-    // Browsers apply this to all ports of a host. On localhost, it would affect other programs.
+    // Browsers apply HSTS to all ports of a host. On localhost, that would affect other programs.
     if (hsts != null
         && exchange.isSecure()
         && host != null
@@ -241,7 +247,8 @@ final class Dashboard implements WebServer.Handler {
         + "; require-trusted-types-for 'script'";
   }
 
-  /// The host name in the request, without the port; null if it is invalid.
+  /// Returns the host name of the request without the port, or null if the `Host` header is missing
+  /// or invalid.
   private static @Nullable String host(Exchange exchange) {
     String host = exchange.getRequestHeaders().getFirst("Host");
     if (host == null || host.length() > HOST_CHARS_MAX) {
@@ -262,7 +269,7 @@ final class Dashboard implements WebServer.Handler {
       return;
     }
     if (path.equals(MANUAL)) {
-      // The address is relative, because a proxy may have removed a prefix.
+      // The redirect is relative, because a proxy may have removed a path prefix.
       exchange.getResponseHeaders().set("Location", "manual/");
       exchange.sendResponseHeaders(302, -1);
       return;
@@ -285,7 +292,8 @@ final class Dashboard implements WebServer.Handler {
     return ApiException.notFound("There is no " + exchange.getRequestURI().getRawPath());
   }
 
-  /// The build stores all files of the manual except PNG images only in compressed form.
+  /// Sends a file of the manual. The build stores these files only in compressed form, except for
+  /// PNG images.
   private void sendManual(Exchange exchange, String path) throws IOException {
     String name = path.substring(1);
     String zipped = name.endsWith(".png") ? null : name + ZIPPED;
@@ -304,8 +312,8 @@ final class Dashboard implements WebServer.Handler {
         exchange, new WebFile(name, typeOf(name), "no-cache", zipped), Form.of(bytes), sendsZipped);
   }
 
-  /// Whether a browser asks for a page of the dashboard. Other programs, scripts, styles and images
-  /// get a 404 for such paths.
+  /// Whether this is a browser's request for a page of the dashboard. Requests from other programs,
+  /// and requests for scripts, styles and images, get a 404 for unknown paths.
   private static boolean isPage(Exchange exchange, String path) {
     return exchange.getRequestHeaders().getOrDefault("Accept", List.of()).stream()
             .anyMatch(accepted -> accepted.toLowerCase(Locale.ROOT).contains("text/html"))
@@ -313,8 +321,8 @@ final class Dashboard implements WebServer.Handler {
         && !climbs(exchange.getRequestURI().getRawPath());
   }
 
-  /// Whether a path contains `..`. Browsers never send that. Encoded parts, for example client IDs,
-  /// may contain any characters.
+  /// Whether a path has a `.` or `..` segment, which browsers never send. Checks the raw path,
+  /// because encoded segments, such as client IDs, may contain any characters.
   private static boolean climbs(String rawPath) {
     for (String part : rawPath.split("/", -1)) {
       String plain = part.replace("%2e", ".").replace("%2E", ".");
@@ -326,7 +334,8 @@ final class Dashboard implements WebServer.Handler {
   }
 
   private void send(Exchange exchange, WebFile file) throws IOException {
-    // The page names its files relative to the root, so it works below any prefix of a proxy.
+    // The page links its files with paths relative to the dashboard's root, so that it works under
+    // any proxy prefix.
     int depth =
         file.name().equals(PAGE)
             ? exchange.getRequestURI().getRawPath().split("/", DEPTH_MAX).length - 2
@@ -384,7 +393,7 @@ final class Dashboard implements WebServer.Handler {
     return false;
   }
 
-  /// Looks for `gzip`, or for `*` if it is missing.
+  /// Whether `Accept-Encoding` allows `gzip`. The entry `*` applies only if `gzip` is not listed.
   private static boolean takesGzip(Exchange exchange) {
     boolean any = false;
     for (String line : exchange.getRequestHeaders().getOrDefault("Accept-Encoding", List.of())) {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What changes for a request that comes through a trusted reverse proxy. Immutable.
+/// Interprets the requests that come through a trusted reverse proxy. Immutable.
 record TrustedProxies(List<AddressRange> networks, List<String> frameAncestors) {
   static final TrustedProxies NONE = new TrustedProxies(List.of(), List.of());
 
@@ -28,7 +28,8 @@ record TrustedProxies(List<AddressRange> networks, List<String> frameAncestors) 
     return networks.stream().anyMatch(network -> network.contains(address));
   }
 
-  /// The address that a trusted proxy reports, or else that of the connection.
+  /// Returns the client address that a trusted proxy reports, or else the remote address of the
+  /// connection.
   InetSocketAddress clientOf(Exchange exchange) {
     InetAddress reported =
         sent(exchange)
@@ -39,7 +40,8 @@ record TrustedProxies(List<AddressRange> networks, List<String> frameAncestors) 
     return reported == null ? exchange.getRemoteAddress() : new InetSocketAddress(reported, 0);
   }
 
-  /// Lets the request have the host that the browser has asked for.
+  /// Replaces the `Host` header with `X-Forwarded-Host`, the host that the browser requested, if
+  /// the request comes from a trusted proxy.
   void restoreHost(Exchange exchange) {
     String host = exchange.getRequestHeaders().getFirst("X-Forwarded-Host");
     if (host != null && sent(exchange)) {
@@ -47,7 +49,8 @@ record TrustedProxies(List<AddressRange> networks, List<String> frameAncestors) 
     }
   }
 
-  /// As a content security policy lists them; null: nobody may frame the answer.
+  /// Returns the `frame-ancestors` value for the content security policy, or null if no page may
+  /// show the response in a frame.
   @Nullable String ancestorsFor(Exchange exchange) {
     return frameAncestors.isEmpty() || !sent(exchange)
         ? null

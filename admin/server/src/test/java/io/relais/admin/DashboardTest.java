@@ -35,8 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// How files of a small dashboard are served. Requests are bytes, since a client library would mend
-/// those that are wrong.
+/// Tests how the files of a small dashboard are served. Requests are sent as raw bytes, because a
+/// client library would correct malformed requests.
 class DashboardTest {
   private static final String PAGE = "<!doctype html><title>Relais</title>" + " ".repeat(500);
   private static final String SCRIPT = "const text = 'é';\n".repeat(100);
@@ -95,7 +95,7 @@ class DashboardTest {
     return bytes.toByteArray();
   }
 
-  /// @param headers in lower case
+  /// @param headers the response headers, with lowercase names
   private record Answer(int status, Map<String, String> headers, byte[] body) {
     String text() {
       return new String(body, UTF_8);

@@ -3,7 +3,7 @@ package io.relais.broker;
 import io.relais.broker.access.AddressRange;
 import org.jspecify.annotations.Nullable;
 
-/// As in release 5b12257.
+/// Kept for compatibility with release 5b12257.
 ///
 /// @deprecated use [io.relais.broker.view.ClientQuery]
 @Deprecated

@@ -4,7 +4,7 @@ import io.relais.protocol.ProtocolVersion;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// As in release 5b12257.
+/// Kept for compatibility with release 5b12257.
 ///
 /// @deprecated use [io.relais.broker.view.ClientState]
 @Deprecated

@@ -25,9 +25,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The methods that [Administration] had in release 5b12257. Each one calls the part that has the
-/// subject now.
-@SuppressWarnings("deprecation") // it exists to hand out the old types
+/// The methods that [Administration] had in release 5b12257. Each method delegates to the part of
+/// [Administration] that now provides the operation.
+@SuppressWarnings("deprecation") // this interface exists to return the deprecated types
 public sealed interface FlatAdministration permits Administration {
   private Administration parts() {
     return (Administration) this;
@@ -168,7 +168,8 @@ public sealed interface FlatAdministration permits Administration {
     parts().messages().untap(filter, tap);
   }
 
-  /// Without those for reasons that [Counter] lacks. [History#drops] has all.
+  /// Returns the recorded drops, except for drops whose reason is missing from the deprecated
+  /// [Counter]. [History#drops] returns all drops.
   default List<Drop> drops() {
     return parts().history().drops().stream()
         .filter(

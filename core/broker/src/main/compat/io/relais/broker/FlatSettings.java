@@ -4,9 +4,9 @@ import io.relais.broker.released.Conversion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The accessors that [BrokerSettings] had before release 1.0.0. Those of the node work only on
-/// settings that were made as in release 5b12257.
-@SuppressWarnings("deprecation") // it exists to hand out the old types
+/// The accessors that [BrokerSettings] had before release 1.0.0. The accessors for node settings
+/// work only if the settings were created with the API of release 5b12257.
+@SuppressWarnings("deprecation") // this interface exists to return the deprecated types
 public sealed interface FlatSettings permits BrokerSettings {
   BrokerSettings.Limits limits();
 

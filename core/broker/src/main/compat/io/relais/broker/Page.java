@@ -4,7 +4,7 @@ import io.relais.broker.released.Conversion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// As in release 5b12257.
+/// Kept for compatibility with release 5b12257.
 ///
 /// @deprecated use [io.relais.broker.view.Page]
 @Deprecated

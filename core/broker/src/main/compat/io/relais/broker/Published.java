@@ -1,6 +1,6 @@
 package io.relais.broker;
 
-/// As in release 5b12257.
+/// Kept for compatibility with release 5b12257.
 ///
 /// @deprecated use [Messages#publish]
 @Deprecated

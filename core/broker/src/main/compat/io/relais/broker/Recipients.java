@@ -4,7 +4,7 @@ import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.StoredSubscription;
 import java.util.List;
 
-/// As in release 5b12257.
+/// Kept for compatibility with release 5b12257.
 ///
 /// @deprecated use [io.relais.broker.view.Recipients]
 @Deprecated

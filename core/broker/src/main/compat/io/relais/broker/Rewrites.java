@@ -5,7 +5,7 @@ import io.relais.broker.released.Conversion;
 import io.relais.protocol.SubscriptionFilter;
 import java.util.List;
 
-/// As in release 5b12257.
+/// Kept for compatibility with release 5b12257.
 ///
 /// @deprecated use [io.relais.broker.rewrite.Rewrites]
 @Deprecated

@@ -5,7 +5,7 @@ import io.relais.storage.StoredSubscription;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// As in release 5b12257.
+/// Kept for compatibility with release 5b12257.
 ///
 /// @deprecated use [io.relais.broker.view.ClientSubscriptions]
 @Deprecated

@@ -6,7 +6,7 @@ import io.relais.broker.trace.MessageTrace;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// As in release 5b12257.
+/// Kept for compatibility with release 5b12257.
 ///
 /// @deprecated use [MessageTrace]
 @Deprecated

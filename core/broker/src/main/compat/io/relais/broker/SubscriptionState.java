@@ -2,7 +2,7 @@ package io.relais.broker;
 
 import io.relais.storage.StoredSubscription;
 
-/// As in release 5b12257.
+/// Kept for compatibility with release 5b12257.
 ///
 /// @deprecated use [io.relais.broker.view.SubscriptionState]
 @Deprecated

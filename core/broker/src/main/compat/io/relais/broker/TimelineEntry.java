@@ -3,7 +3,7 @@ package io.relais.broker;
 import io.relais.protocol.PacketType;
 import org.jspecify.annotations.Nullable;
 
-/// As in release 5b12257.
+/// Kept for compatibility with release 5b12257.
 ///
 /// @deprecated use [io.relais.broker.trace.TimelineEntry]
 @Deprecated

@@ -3,7 +3,7 @@ package io.relais.broker;
 import io.relais.broker.released.Conversion;
 import java.util.stream.LongStream;
 
-/// As in release 5b12257.
+/// Kept for compatibility with release 5b12257.
 ///
 /// @deprecated use [io.relais.broker.count.TopicMeter]
 @Deprecated

@@ -5,7 +5,7 @@ import io.relais.broker.released.Conversion;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// As in release 5b12257.
+/// Kept for compatibility with release 5b12257.
 ///
 /// @deprecated use [io.relais.broker.trace.Watch]
 @Deprecated
@@ -16,7 +16,8 @@ public record Watch(
     @Nullable String filter,
     int payloadBytesMax,
     Consumer<TimelineEntry> told) {
-  /// A record, so that each [#successor] equals the one before, and can end it.
+  /// This is a record so that repeated calls of [#successor] return equal watches, which `unwatch`
+  /// needs to find and end the watch.
   private record Receiver(Consumer<TimelineEntry> told)
       implements Consumer<io.relais.broker.trace.TimelineEntry> {
     @Override

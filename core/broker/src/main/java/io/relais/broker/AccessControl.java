@@ -37,8 +37,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Access rules, users, bans and rewrite rules, for operators. Changes apply at once, also to
-/// connected clients.
+/// Lets operators manage access rules, users, bans and rewrite rules. Changes apply immediately,
+/// including to connected clients.
 ///
 /// Owner: any thread.
 public final class AccessControl {
@@ -73,14 +73,16 @@ public final class AccessControl {
     this.adminExecutor = adminExecutor;
   }
 
-  /// Replaces the access rules. They apply to all clients at once. The other policies have not
-  /// changed, so they are not asked about subscriptions and wills again.
+  /// Replaces the access rules, which apply to all clients immediately. The other policies have not
+  /// changed, so subscriptions and wills are not rechecked against those policies.
   public void setRules(Rules next) {
     List<NamedPolicy> before = policies();
     rules.policy().setRules(next);
     if (before.equals(policies())) {
       eachConnection(connection -> connection.admission().onPolicy());
-    } else { // the application's own rules have become one of the other policies, or the reverse
+      // the application's own rules switched between acting as the access rules and as another
+      // policy
+    } else {
       askPoliciesAgain();
     }
   }
@@ -94,7 +96,7 @@ public final class AccessControl {
 
   /// Starts a paced recheck of subscriptions and wills.
   ///
-  /// @param username whose clients to check; null: all clients
+  /// @param username the user whose clients to check, or null for all clients
   public void recheck(@Nullable String username) {
     eachConnection(
         connection -> {
@@ -106,24 +108,24 @@ public final class AccessControl {
         });
   }
 
-  /// Sets the policies of plugins. Call it before a listener opens.
+  /// Sets the policies of plugins. Must be called before any listener opens.
   public void setPoliciesOfPlugins(List<NamedPolicy> policies) {
     rules.policy().setOfPlugins(policies);
   }
 
-  /// Adds one behind those of plugins. Call it before a listener opens.
+  /// Adds a policy after the policies of plugins. Must be called before any listener opens.
   public void addPolicy(NamedPolicy policy) {
     rules.policy().add(policy);
   }
 
-  /// Applies to clients that connect afterwards.
+  /// Sets the message interception for clients that connect afterwards.
   ///
-  /// @param interception null: none
+  /// @param interception the interception, or null for none
   public void setInterception(@Nullable Interception interception) {
     rules.interception().set(interception);
   }
 
-  /// The policies besides the access rules, in the order in which they are asked.
+  /// Returns the policies other than the access rules, in the order in which they are evaluated.
   public List<NamedPolicy> policies() {
     return rules.policy().others();
   }
@@ -142,34 +144,36 @@ public final class AccessControl {
     loops.forEach(loop -> loop.connections().submitForEach(action));
   }
 
-  /// Call this after an authentication source has lost users, for example a password file. It
-  /// disconnects their clients. For users in the state, [NodeEffects] does the same.
+  /// Disconnects the clients of removed users. Call this after users have been removed from an
+  /// authentication source, such as a password file. For users in the state, [NodeEffects] does
+  /// this.
   public void onUsersChanged(Collection<String> usernames) {
     Set<String> changed = Set.copyOf(usernames);
     eachConnection(connection -> connection.admission().onUsersChanged(changed));
   }
 
-  /// Whether a client that may read only a part of a plain filter can subscribe to it.
+  /// Whether a client may subscribe to a plain filter even if it may read only some of the matching
+  /// topics.
   public boolean narrowsFilters() {
     return settings.get().narrowsFilters() && policies().isEmpty();
   }
 
-  /// The client as access rules see it.
+  /// Returns a client's identity, as the access rules see it.
   ///
-  /// @return null if it is not connected
+  /// @return a future that completes with null if the client is not connected
   public CompletableFuture<@Nullable Client> identity(String clientId) {
     return adminExecutor
         .querySessions(List.of(clientId), Session::client)
         .thenApply(found -> found.get(clientId));
   }
 
-  /// How many logins each source of authentication has decided, in the order in which Relais asks
-  /// them.
+  /// Returns how many logins each authentication source has decided, in the order in which Relais
+  /// queries the sources.
   public List<Authentication.SourceCounts> authentication() {
     return authentication.counts();
   }
 
-  /// The sources of authentication that a listener asks, in their order.
+  /// Returns the authentication sources of a listener, in the order in which they are queried.
   public List<AuthenticationSource> sourcesOf(String listener) {
     return authentication.sourcesOf(listener);
   }
@@ -186,9 +190,9 @@ public final class AccessControl {
         });
   }
 
-  /// Disconnects the clients that now belong elsewhere.
+  /// Replaces the tenant settings, and disconnects the clients whose tenant has changed.
   ///
-  /// @return completes when the store has counted what new tenants have
+  /// @return a future that completes when the store has counted the usage of the new tenants
   public CompletableFuture<?> setTenancy(Tenancy.Settings desired) {
     Tenancy next = tenancy().changed(desired, store.node());
     rates.setTenants(
@@ -207,8 +211,8 @@ public final class AccessControl {
         });
   }
 
-  /// Disconnects the clients that now belong elsewhere, also because another node has recorded them
-  /// as members of a tenant.
+  /// Disconnects the clients whose tenant has changed, including clients that another node has
+  /// recorded as members of a tenant.
   public void recheckTenants() {
     eachConnection(connection -> connection.admission().onTenancy());
   }
@@ -227,7 +231,8 @@ public final class AccessControl {
   public void setBans(BanList bans, BanList added) {
     rules.bans().set(bans);
     if (added.isOfClientIds()) {
-      List<Tenant> tenants = tenancy().all(); // a ban that misses their clients raises an alarm
+      // also check tenants' clients with these IDs: a ban that misses them raises an alarm
+      List<Tenant> tenants = tenancy().all();
       added.clientIds().stream()
           .flatMap(
               id ->
@@ -244,7 +249,8 @@ public final class AccessControl {
     eachConnection(connection -> connection.admission().onBans(added));
   }
 
-  /// The bans that would apply to a client if it had no tenant, each with such a client.
+  /// Returns the bans that miss a client only because it belongs to a tenant, each with an example
+  /// of such a client.
   public Map<Ban, Client> bansThatMissTenants() {
     return tenancy().admitted().missedBy(rules.bans().now(), store.logTimeMillis());
   }
@@ -254,13 +260,14 @@ public final class AccessControl {
     return rules.bans().now().of(client, store.logTimeMillis());
   }
 
-  /// Sets who is told about clients that connect too often, with the duration of their ban. It runs
-  /// on a loop, so it must not wait.
+  /// Sets the callback that receives the ID of a client that connects too often, and the duration
+  /// of its ban. The callback runs on a loop, so it must not block.
   public void onFlapping(BiConsumer<String, Duration> ban) {
     flapping.onFound(ban);
   }
 
-  /// How many client IDs were forgotten too early to notice whether they flap.
+  /// Returns how many client IDs could not be tracked for long enough to detect flapping, for lack
+  /// of room.
   public long unwatchedForFlapping() {
     return flapping.forgotten();
   }

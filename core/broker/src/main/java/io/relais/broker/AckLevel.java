@@ -10,16 +10,18 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// How safe a message is before the broker acknowledges it. Each level includes the ones before.
+/// How safely a message is stored before the broker acknowledges it. Each level includes the
+/// guarantees of the lower levels.
 public enum AckLevel {
-  /// The message is in memory. If it must be stored, it was sent to the store.
+  /// The message is in memory. If it must be stored, it has been submitted to the store.
   RECEIVED,
   /// The message is synced to the disk of this node.
   PERSISTED,
   /// The message is synced to disk on a majority of the cluster.
   REPLICATED;
 
-  /// The user property with which a client asks for a level, and gets the answer.
+  /// The user property with which a client requests a level, and in which the acknowledgement
+  /// reports the level.
   static final String PROPERTY = "relais-ack";
 
   private static final byte[] PROPERTY_BYTES = PROPERTY.getBytes(US_ASCII);
@@ -32,7 +34,7 @@ public enum AckLevel {
           .map(level -> Properties.builder().addUser(PROPERTY, level.label()).build())
           .toList();
 
-  /// The level of a message after the store has answered.
+  /// Returns the level that a message has reached once the store has responded.
   public static AckLevel of(Store store) {
     if (store.isShared()) {
       return store.isReplicated() ? REPLICATED : RECEIVED;
@@ -40,9 +42,9 @@ public enum AckLevel {
     return store.isDurable() ? PERSISTED : RECEIVED;
   }
 
-  /// The level that a PUBLISH asks for. Null if it does not ask. [#RECEIVED] if the client only
-  /// wants to know the level (`?`, or an unknown value). If there are several, the highest one
-  /// counts.
+  /// Returns the level that a PUBLISH requests, or null if it requests none. Returns [#RECEIVED] if
+  /// the client only wants the level to be reported (`?`, or an unknown value). If the PUBLISH
+  /// requests several levels, the highest applies.
   public static @Nullable AckLevel asked(PublishView view) {
     if (!view.hasUserProperty()) {
       return null;
@@ -68,17 +70,17 @@ public enum AckLevel {
     return RECEIVED;
   }
 
-  /// The higher of the two.
+  /// Returns the higher of the two levels.
   public AckLevel or(AckLevel other) {
     return compareTo(other) < 0 ? other : this;
   }
 
-  /// The properties of an acknowledgement that contains this level.
+  /// Returns the properties of an acknowledgement that reports this level.
   public Properties answer() {
     return ANSWERS.get(ordinal());
   }
 
-  /// The name for clients and the API.
+  /// Returns the name of this level as shown to clients and in the API.
   public String label() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -19,12 +19,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/// What operators can see and do. Any thread may call it. Some answers come later, on a thread of
-/// the broker. Code that continues there must not wait.
+/// The entry point for operators to inspect and control the broker. May be called from any thread.
+/// Some results arrive later, on a broker thread, so callbacks on those futures must not block.
 ///
 /// Owner: the broker.
 public final class Administration implements FlatAdministration, AutoCloseable {
-  /// The broker has refused a request of an operator.
+  /// Thrown when the broker refuses an operator's request.
   public static final class Refused extends RuntimeException {
     private static final long serialVersionUID = 1;
     private final transient ReasonCode reason;
@@ -59,7 +59,7 @@ public final class Administration implements FlatAdministration, AutoCloseable {
   private final Measurements measurements;
   private final DocumentChanges documents;
 
-  /// @param current has the settings for new connections
+  /// @param current supplies the services with the settings that new connections use
   Administration(
       Supplier<Services> current,
       List<LoopParts> loops,
@@ -117,7 +117,7 @@ public final class Administration implements FlatAdministration, AutoCloseable {
             services.remote());
   }
 
-  /// Changes the state. The result comes when the change is stored safely.
+  /// Submits a change to the state. The future completes when the change has been stored safely.
   public CompletableFuture<Outcome> submit(Command command) {
     return adminExecutor.submit(command);
   }
@@ -139,7 +139,7 @@ public final class Administration implements FlatAdministration, AutoCloseable {
     return subscriptions;
   }
 
-  /// The checks for the filters of a client that connects now.
+  /// Returns the filter checks that apply to a client that connects now.
   public FilterCheck filterCheck() {
     return current.get().newFilterCheck();
   }
@@ -168,12 +168,12 @@ public final class Administration implements FlatAdministration, AutoCloseable {
     return measurements;
   }
 
-  /// Tells when documents have changed. In a cluster, other nodes change them too.
+  /// Returns the notifier for changes to documents. In a cluster, other nodes change documents too.
   public DocumentChanges documentChanges() {
     return documents;
   }
 
-  /// [Broker#close] calls it.
+  /// Called by [Broker#close].
   @Override
   public void close() {
     adminExecutor.close();

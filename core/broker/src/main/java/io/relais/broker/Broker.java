@@ -77,7 +77,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: the caller, who must close it.
 public final class Broker implements AutoCloseable {
-  /// The client IDs of the bridges of this node begin with this. Other clients cannot use them.
+  /// The prefix of the client IDs of this node's bridges. Other clients cannot use these IDs.
   public static final String BRIDGE_PREFIX = ConnectionControl.BRIDGE_PREFIX;
 
   private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
@@ -91,15 +91,15 @@ public final class Broker implements AutoCloseable {
   private final List<OpenListener> listeners = new CopyOnWriteArrayList<>();
   private final ListenerCounters listenerCounters = new ListenerCounters();
   private final AtomicInteger connectionCount = new AtomicInteger();
-  private volatile Services services; // read once for each connection
+  private volatile Services services; // read once per connection
   private volatile boolean holdsClients;
   private final SystemTopics system;
   private final Administration administration;
   private final Map<EventLoop, LoopParts> byEventLoop = new HashMap<>();
 
-  /// Starts everything except listeners.
+  /// Starts everything except the listeners.
   ///
-  /// @param store must not be started yet. The broker closes it
+  /// @param store a store that has not been started yet. The broker closes it
   /// @param limits the limits of the store
   public Broker(
       NodeSettings node,
@@ -219,7 +219,7 @@ public final class Broker implements AutoCloseable {
     remote.start();
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   ///
   /// @deprecated use the constructor that takes a [Store]
   @Deprecated
@@ -261,8 +261,10 @@ public final class Broker implements AutoCloseable {
 
   /// Opens a listener.
   ///
-  /// @param ackLevel the level for its clients, unless a rule for the topic says otherwise
-  /// @throws IOException with the address and the problem
+  /// @param ackLevel the acknowledgement level for the listener's clients, unless a rule for the
+  ///   topic overrides it
+  /// @throws IOException if the listener cannot be opened. The message names the address and the
+  ///   problem
   public OpenListener listen(ListenerSettings settings, AckLevel ackLevel) throws IOException {
     var listener = new OpenListener(ackLevel, false);
     listener.opened(
@@ -280,7 +282,8 @@ public final class Broker implements AutoCloseable {
     return listener;
   }
 
-  /// While it holds them, listeners have their ports, but connections wait in the system's queue.
+  /// Pauses or resumes accepting clients. While clients are held, the listeners keep their ports,
+  /// and new connections wait in the operating system's accept queue.
   public void holdClients(boolean holds) {
     holdsClients = holds;
     listeners.forEach(listener -> listener.listener().onHoldChanged());
@@ -290,16 +293,16 @@ public final class Broker implements AutoCloseable {
     return holdsClients;
   }
 
-  /// Call it before the first listener opens. There can be only one.
+  /// Sets the broker's only client observer. Must be called before the first listener opens.
   public void observe(ClientObserver observer) {
     services.events().observe(observer);
   }
 
-  /// Connects a bridge of this node as a client. It needs no login, and access rules, bans, rate
-  /// limits and rewrite rules do not apply to it. Its listener is open only during this call, and
-  /// accepts only this socket. Any thread that may wait.
+  /// Connects a bridge of this node as a client. The bridge needs no login, and access rules, bans,
+  /// rate limits and rewrite rules do not apply to it. Its listener is open only during this call,
+  /// and accepts only this socket. This method blocks, so it must not be called on an event loop.
   ///
-  /// @param socket not bound yet
+  /// @param socket an unbound socket
   public void connectBridge(Socket socket, int payloadBytesMax)
       throws IOException, InterruptedException {
     socket.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0));
@@ -356,7 +359,8 @@ public final class Broker implements AutoCloseable {
         });
   }
 
-  /// Disconnects all clients, so that they use another node of the cluster. Does not wait for them.
+  /// Disconnects all clients, so that they use another node of the cluster. Does not wait for the
+  /// connections to close.
   public void sendClientsAway() {
     eachConnection(connection -> connection.life().sendAway());
   }
@@ -366,10 +370,11 @@ public final class Broker implements AutoCloseable {
     var unused = moveClients(address, count);
   }
 
-  /// Disconnects some clients, so that they use another node. Does not wait for them.
+  /// Disconnects up to `count` clients, so that they use another node. Does not wait for the
+  /// connections to close.
   ///
-  /// @param address the Server Reference for clients that get one; null: none
-  /// @return the IDs of these clients
+  /// @param address the Server Reference to send to clients that can get one, or null for none
+  /// @return the IDs of the disconnected clients
   public CompletableFuture<List<String>> moveClients(@Nullable String address, int count) {
     var left = new AtomicInteger(count);
     CompletableFuture<List<String>> all = CompletableFuture.completedFuture(List.of());
@@ -401,15 +406,15 @@ public final class Broker implements AutoCloseable {
     return moved;
   }
 
-  /// Stops accepting clients, and closes their connections without a word, as a crash would.
+  /// Stops accepting clients, and closes all connections without a DISCONNECT, as a crash would.
   public void cutClients() {
     listeners.forEach(listener -> listener.listener().stopAccepting());
     parts.forEach(
         loop -> loop.connections().submitForEach(connection -> connection.life().closeNow()));
   }
 
-  /// Changes the settings. They apply to new connections, because CONNACK has told the connected
-  /// clients the old ones.
+  /// Changes the settings. The new settings apply only to new connections, because connected
+  /// clients received the old values in CONNACK.
   public void change(BrokerSettings settings) {
     Services before = services;
     services = before.with(settings);
@@ -419,7 +424,8 @@ public final class Broker implements AutoCloseable {
 
   private long storeAndBufferBytes() {
     StateSizes sizes = store.sizes();
-    // Tables in memory hold the messages, and triple the size of sessions.
+    // With in-memory tables, the messages are on the heap too, and sessions take three times the
+    // space.
     long storeBytes = store.isDurable() ? sizes.heapBytes() : 3 * sizes.heapBytes() + sizes.bytes();
     return storeBytes + parts.stream().mapToLong(loop -> loop.buffers().borrowedBytes()).sum();
   }
@@ -450,12 +456,12 @@ public final class Broker implements AutoCloseable {
     return loop;
   }
 
-  /// What operators can see and do.
+  /// Returns the interface through which operators inspect and control the broker.
   public Administration administration() {
     return administration;
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   ///
   /// @deprecated use [Measurements#count]
   @Deprecated
@@ -463,7 +469,7 @@ public final class Broker implements AutoCloseable {
     return administration.count(counter);
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   ///
   /// @deprecated use [Measurements#connections]
   @Deprecated
@@ -471,7 +477,7 @@ public final class Broker implements AutoCloseable {
     return connectionCount.get();
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   ///
   /// @deprecated use [Measurements#listenerCounters]
   @Deprecated
@@ -479,8 +485,8 @@ public final class Broker implements AutoCloseable {
     return listenerCounters;
   }
 
-  /// Stops accepting clients, and disconnects all. They have five seconds to close their
-  /// connections.
+  /// Stops accepting clients and disconnects all clients. Waits up to five seconds for them to
+  /// close their connections.
   public void closeClients() throws InterruptedException {
     listeners.forEach(listener -> listener.listener().stopAccepting());
     eachConnection(connection -> connection.life().shutDown());

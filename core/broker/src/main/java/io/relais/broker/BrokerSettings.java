@@ -6,14 +6,15 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The settings of a broker that can change while it runs, except those of listeners.
-/// [NodeSettings] has the others. The records of the configuration implement [Limits] and [Mqtt],
-/// so a new key needs only a line here.
+/// The broker settings that can change at runtime, except the settings of listeners. [NodeSettings]
+/// has the settings that need a restart. The configuration records implement [Limits] and [Mqtt],
+/// so a new setting needs only one line here.
 ///
-/// @param flapping how often a client may connect
+/// @param flapping the limits on how often a client may connect
 /// @param logsRefusals whether to log why clients cannot connect
 /// @param logsConnections whether to log each connect and disconnect
-/// @param narrowsFilters whether a client may subscribe to more than it may read
+/// @param narrowsFilters whether a client may subscribe to a filter that also matches topics that
+///   it may not read
 public record BrokerSettings(
     Limits limits,
     Mqtt mqtt,
@@ -22,12 +23,13 @@ public record BrokerSettings(
     boolean logsConnections,
     boolean narrowsFilters)
     implements FlatSettings {
-  /// Keys of the section `limits`.
+  /// The settings in the `limits` section.
   public interface Limits {
-    /// Unacknowledged QoS 1 and 2 messages from a client.
+    /// The maximum number of unacknowledged QoS 1 and 2 messages from a client.
     int receiveMaximum();
 
-    /// Unacknowledged messages to a client, unless it allows fewer.
+    /// The maximum number of unacknowledged messages to a client, unless the client sets a lower
+    /// limit.
     int maxInflight();
 
     /// Whether clients without a Receive Maximum get fewer messages in flight if they read slowly.
@@ -35,63 +37,65 @@ public record BrokerSettings(
       return true;
     }
 
-    /// Topic aliases that a client may use.
+    /// The maximum number of topic aliases that a client may use.
     int topicAlias();
 
-    /// Topic aliases that the broker may use towards a client.
+    /// The maximum number of topic aliases that the broker may use in messages to a client.
     default int outboundTopicAliases() {
       return topicAlias();
     }
 
-    /// Levels of a topic or filter.
+    /// The maximum number of levels in a topic or filter.
     int topicLevels();
 
     int clientIdBytes();
 
-    /// Of a session.
+    /// The maximum number of subscriptions per session.
     int subscriptions();
 
-    /// A subscription creates a named queue only if there are fewer.
+    /// The number of named queues at which subscriptions stop creating new queues.
     int queues();
 
-    /// Messages that wait for a transient session.
+    /// The maximum number of messages that can wait for a transient session.
     int queueMessages();
 
     long queueBytes();
 
-    /// The longest one, which 3.x sessions always have; 0xFFFFFFFF seconds: never.
+    /// The maximum session expiry interval, which persistent MQTT 3.x sessions always use. A value
+    /// of 0xFFFFFFFF seconds means that sessions never expire.
     Duration sessionExpiry();
 
-    /// The longest one; 0: no limit.
+    /// The maximum keep-alive interval, or 0 for no limit.
     Duration keepAlive();
 
-    /// Of all listeners together.
+    /// The maximum number of connections across all listeners.
     int connections();
   }
 
-  /// Keys of the section `mqtt`.
+  /// The settings in the `mqtt` section.
   public interface Mqtt {
     int maxQos();
 
-    /// The time between updates of `$SYS`; 0: no updates.
+    /// The interval between updates of `$SYS`, or 0 for no updates.
     Duration sysInterval();
 
-    /// The topic prefix for clients that ask for response information; null: none.
+    /// The topic prefix for clients that request response information, or null for none.
     @Nullable String responseInformation();
 
-    /// The server that all clients are sent to; null: none.
+    /// The server that all clients are redirected to, or null for no redirect.
     @Nullable String redirectTo();
 
-    /// Whether clients should not come back.
+    /// Whether the redirect is permanent.
     boolean redirectForGood();
 
     /// Whether to publish `$events/...`.
     boolean events();
 
-    /// In topics, wills and properties.
+    /// Whether control characters are refused in topics, wills and properties.
     boolean refusesControlCharacters();
 
-    /// Null: [MaintenanceReasonCodes#DEFAULT] applies.
+    /// Which clients get a reason code during maintenance, or null to use
+    /// [MaintenanceReasonCodes#DEFAULT].
     default @Nullable MaintenanceReasonCodes maintenanceReasonCodes() {
       return null;
     }
@@ -101,7 +105,7 @@ public record BrokerSettings(
     }
   }
 
-  /// Why something is refused if [Mqtt#refusesControlCharacters].
+  /// The explanation for a refusal caused by [Mqtt#refusesControlCharacters].
   public static final String CONTROL_CHARACTERS =
       "the topic or a property contains control characters (mqtt.control-characters)";
 
@@ -137,7 +141,7 @@ public record BrokerSettings(
       boolean refusesControlCharacters)
       implements Mqtt {}
 
-  /// As in release ee8dce79.
+  /// Kept for compatibility with release ee8dce79.
   public BrokerSettings(
       int receiveMaximum,
       int inFlightMax,
@@ -189,9 +193,9 @@ public record BrokerSettings(
         false);
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   ///
-  /// @deprecated use [NodeSettings] for what cannot change
+  /// @deprecated use [NodeSettings] for the settings that cannot change at runtime
   @Deprecated
   public BrokerSettings(
       String node,
@@ -253,7 +257,7 @@ public record BrokerSettings(
         false);
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   ///
   /// @deprecated use [Broker#settings]
   @Deprecated

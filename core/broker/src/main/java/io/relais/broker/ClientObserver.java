@@ -3,9 +3,9 @@ package io.relais.broker;
 import io.relais.broker.access.Client;
 import io.relais.protocol.Packet;
 
-/// Hears what clients do, on their loops. So it must not wait.
+/// Receives client events on their event loops, so it must not block.
 public interface ClientObserver {
-  /// @return for [Client#attachment]
+  /// @return the object that [Client#attachment] will return for this client
   Object attach(Packet.Connect connect);
 
   void onConnected(Client client);
@@ -16,6 +16,6 @@ public interface ClientObserver {
 
   void onUnsubscribed(Client client, String filter);
 
-  /// For each drop, not only a sample. Also on the applier.
+  /// Called for every dropped message, not just a sample. May also be called on the applier thread.
   void onDropped(io.relais.broker.count.Drop drop);
 }

@@ -31,9 +31,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Clients and their sessions, for operators. Includes disconnected clients with a stored session.
+/// Lets operators inspect and manage clients and their sessions, including offline clients with a
+/// stored session.
 ///
-/// Owner: any thread. Limits: the caller chooses the size of pages.
+/// Owner: any thread. Limits: the caller chooses the page size.
 public final class Clients {
   private static final long QUEUE_PAGE_BYTES_MAX = 4 << 20;
 
@@ -47,25 +48,26 @@ public final class Clients {
     this.adminExecutor = adminExecutor;
   }
 
-  /// A page of clients, sorted by id.
+  /// Returns a page of clients, sorted by ID.
   ///
-  /// @param idFilter selects client ids
-  /// @param after the last id of the previous page; null: from the first
+  /// @param idFilter selects client IDs
+  /// @param after the last ID of the previous page, or null for the first page
   public CompletableFuture<Page<ClientState>> page(
       ClientQuery query, Predicate<String> idFilter, @Nullable String after, int limit) {
     Predicate<String> all = id -> idFilter.test(id) && matches(query, sessionRegistry.get(id));
     List<String> ids = ids(all, after, limit + 1);
     List<String> pageIds = ids.subList(0, Math.min(limit, ids.size()));
     String next = ids.size() > limit ? pageIds.getLast() : null;
-    // A client that came or went since then is left out. The next page still begins after its id.
+    // Omits a client that no longer matches because it connected or disconnected in the meantime.
+    // The next page still begins after its ID.
     return states(pageIds)
         .thenApply(states -> new Page<>(states.stream().filter(query::matches).toList(), next));
   }
 
-  /// The connected clients that publish the most, in no order. The caller's thread chooses them, so
-  /// that no loop has to look at all of its clients.
+  /// Returns the connected clients that publish the most, in no particular order. They are selected
+  /// on the caller's thread, so that no loop has to scan all of its clients.
   ///
-  /// @param byBytes whether bytes count, or messages
+  /// @param byBytes true to rank by bytes, false to rank by messages
   public CompletableFuture<List<ClientState>> busiest(
       ClientQuery query, Predicate<String> idFilter, boolean byBytes, int limit) {
     record Rated(String id, double rate) {}
@@ -103,9 +105,9 @@ public final class Clients {
         .thenApply(states -> states.isEmpty() ? null : states.getFirst());
   }
 
-  /// Client ids, sorted.
+  /// Returns client IDs in sorted order.
   ///
-  /// @param after the last id that the caller has; null: from the first
+  /// @param after the last ID that the caller already has, or null to start at the first ID
   public List<String> ids(@Nullable String after, int limit) {
     return ids(id -> true, after, limit);
   }
@@ -168,7 +170,8 @@ public final class Clients {
     return live.withQueued(live.queuedMessages() + Math.max(0, waiting));
   }
 
-  /// A client that is offline, or connected to another node, which knows more about it.
+  /// Returns the state of a client from its stored session alone. The client is offline, or
+  /// connected to another node, which has more details.
   private static ClientState away(KeptSession session) {
     return new ClientState(
         session.clientId(),
@@ -188,12 +191,12 @@ public final class Clients {
         0);
   }
 
-  /// The node to which a client is connected; null: it is offline or unknown.
+  /// Returns the node to which a client is connected, or null if the client is offline or unknown.
   public @Nullable String nodeOf(String clientId) {
     return sessionRegistry.nodeOf(clientId);
   }
 
-  /// @return empty unless it is connected to this node
+  /// @return empty unless the client is connected to this node
   public CompletableFuture<Optional<Client>> connected(String clientId) {
     return adminExecutor
         .querySessions(List.of(clientId), Session::client)
@@ -221,9 +224,10 @@ public final class Clients {
                 .thenApply(outcome -> was || outcome.equals(new Outcome.Found(true))));
   }
 
-  /// Closes a client's connection without a word, as a network would. Its will is published.
+  /// Closes a client's connection without a DISCONNECT, as a network failure would. The client's
+  /// will is published.
   ///
-  /// @return whether it was connected to this node
+  /// @return whether the client was connected to this node
   public CompletableFuture<Boolean> drop(String clientId) {
     return close(clientId, SessionConnection.Termination::drop);
   }
@@ -243,17 +247,18 @@ public final class Clients {
     return closed;
   }
 
-  /// A page of stored sessions, sorted by client id.
+  /// Returns a page of stored sessions, sorted by client ID.
   ///
-  /// @param connected whether the client is connected; null: either
-  /// @param idFilter selects client ids
-  /// @param after the last id of the previous page; null: from the first
+  /// @param connected true for connected clients only, false for offline clients only, or null for
+  ///   both
+  /// @param idFilter selects client IDs
+  /// @param after the last ID of the previous page, or null for the first page
   public CompletableFuture<Page<KeptSession>> keptSessions(
       @Nullable Boolean connected, Predicate<String> idFilter, @Nullable String after, int limit) {
     Predicate<String> all =
         id ->
             store.hasSession(id)
-                // A cluster also stores which node has a transient session.
+                // Skip transient sessions, which a cluster also stores to record their node.
                 && (!store.isShared() || store.isPersistent(id))
                 && idFilter.test(id)
                 && (connected == null || connected == (nodeOf(id) != null));
@@ -268,28 +273,29 @@ public final class Clients {
                     pageIds.stream().filter(stored::containsKey).map(stored::get).toList(), next));
   }
 
-  /// The stored sessions of these clients, by client ID. Clients without one are left out.
+  /// Returns the stored sessions of these clients, keyed by client ID. Clients without a stored
+  /// session are omitted.
   public CompletableFuture<Map<String, KeptSession>> keptSessions(List<String> clientIds) {
     return adminExecutor.keptSessions(clientIds);
   }
 
-  /// The messages in the queue of a persistent session that it has not received or not
+  /// Returns the messages in a persistent session's queue that the client has not yet received or
   /// acknowledged, in order.
   public CompletableFuture<List<QueueEntry>> queue(String clientId, long from, int limit) {
     return adminExecutor.queryState(
         state -> state.readQueue(clientId, from, limit, QUEUE_PAGE_BYTES_MAX));
   }
 
-  /// The messages that a client has received but not acknowledged, oldest first.
+  /// Returns the messages that a client has received but not acknowledged, oldest first.
   ///
-  /// @return null if it is not connected
+  /// @return a future that completes with null if the client is not connected
   public CompletableFuture<@Nullable List<InFlight>> inFlight(String clientId) {
     return adminExecutor
         .querySessions(List.of(clientId), session -> session.outbound().flow().inFlight(65_535))
         .thenApply(found -> found.get(clientId));
   }
 
-  /// Entries of a persistent session's queue, by sequence.
+  /// Returns entries of a persistent session's queue, keyed by sequence number.
   public CompletableFuture<Map<Long, QueueEntry>> queueEntries(
       String clientId, List<Long> sequences) {
     return adminExecutor.queryState(

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/// What this node knows about client IDs, for operators. Open connections come from their sessions,
-/// and the past from the memories of the loops.
+/// The facts that this node knows about client IDs, for operators. Open connections come from the
+/// sessions, and past activity comes from each loop's `DeviceMemory`.
 ///
 /// Owner: any thread.
 public final class Devices {
@@ -18,14 +18,16 @@ public final class Devices {
     this.adminExecutor = adminExecutor;
   }
 
-  /// Everything that the loops remember, in no order. A client ID can have several parts.
+  /// Returns the past activity that all loops have recorded, in no particular order. A client ID
+  /// can appear in several entries.
   public CompletableFuture<List<DeviceFacts>> remembered() {
     return adminExecutor.queryLoops(loop -> loop.devices().all());
   }
 
-  /// The facts about these client IDs. Unknown ones are left out.
+  /// Returns the facts about these client IDs. Unknown IDs are omitted.
   public CompletableFuture<List<DeviceFacts>> of(List<String> clientIds) {
-    // In this order, a client that is just leaving is in at least one of the answers.
+    // Query the sessions first, so that a client that is just disconnecting appears in at least one
+    // of the results.
     return adminExecutor
         .querySessions(clientIds, session -> session.visit(DeviceFacts.Visit.OPEN, null))
         .thenCompose(
@@ -43,7 +45,7 @@ public final class Devices {
     return List.copyOf(all.values());
   }
 
-  /// Forgets the past of a client ID. Its connection and its session stay.
+  /// Clears the past activity of a client ID. The client's connection and session are not affected.
   public CompletableFuture<?> forget(String clientId) {
     return adminExecutor.queryLoops(
         loop -> {

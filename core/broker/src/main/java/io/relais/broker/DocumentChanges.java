@@ -9,12 +9,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells listeners when stored documents have changed, so that they can update their copies. In a
-/// cluster, the change may come from any node. Listeners also learn about their own changes; they
-/// compare, and do nothing if their copy is correct.
+/// Notifies listeners when stored documents have changed, so that they can update their copies. In
+/// a cluster, the change may come from any node. Listeners are also notified of their own changes;
+/// they compare, and do nothing if their copy is up to date.
 ///
-/// Owner: the applier notes changes, and `relais-documents` calls the listeners, which may wait.
-/// Limits: a collection that changes several times is noted once.
+/// Owner: the applier records changes, and the `relais-documents` thread calls the listeners, which
+/// may block. Limits: several pending changes to one collection cause a single notification.
 public final class DocumentChanges implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DocumentChanges.class);
 
@@ -26,17 +26,17 @@ public final class DocumentChanges implements AutoCloseable {
       Thread.ofPlatform().daemon().name("relais-documents").unstarted(this::run);
   private volatile boolean closed;
 
-  /// @param refresh reads the collection again, on `relais-documents`
+  /// @param refresh reloads the collection. It runs on the `relais-documents` thread
   public void follow(String collection, Runnable refresh) {
     listeners.computeIfAbsent(collection, absent -> new CopyOnWriteArrayList<>()).add(refresh);
   }
 
-  /// Starts to call the listeners, first for what has changed since the store started.
+  /// Starts calling the listeners, beginning with the changes made since the store started.
   public void start() {
     thread.start();
   }
 
-  /// Lets the listeners of a collection read it again. Any thread.
+  /// Marks a collection as changed, so that its listeners reload it. May be called from any thread.
   public void note(String collection) {
     if (changed.add(collection)) {
       LockSupport.unpark(thread);
@@ -46,7 +46,8 @@ public final class DocumentChanges implements AutoCloseable {
   private void run() {
     while (!closed) {
       for (String collection : Set.copyOf(changed)) {
-        changed.remove(collection); // before it is read: what changes from now on is noted anew
+        // remove before reloading, so that a concurrent change marks it again
+        changed.remove(collection);
         listeners
             .getOrDefault(collection, List.of())
             .forEach(listener -> refresh(collection, listener));

@@ -12,21 +12,24 @@ import io.relais.protocol.Topics;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.StreamState;
 
-/// Rewrites and checks a filter that a client asks for. These checks need no session, so a
-/// SUBSCRIBE and its explanation share them. The access rules come afterwards.
+/// Rewrites and checks a filter that a client requests. These checks need no session, so they serve
+/// both a real SUBSCRIBE and the explanation of a SUBSCRIBE. The access rules are checked
+/// afterwards.
 ///
 /// Owner: any thread.
 public final class FilterCheck {
-  private static final int QUEUE_CHARS_MAX = 512; // so that it fits into the URL that deletes it
+  // so that the filter fits in the URL that deletes the queue
+  private static final int QUEUE_CHARS_MAX = 512;
 
-  /// Nodes of the version before would store `$queue` and `$replay` as plain filters.
+  /// The refusal while a cluster upgrade is not finalized. Nodes of the previous version would
+  /// store `$queue` and `$replay` as plain filters.
   private static final Refused NOT_FINALIZED =
       new Refused(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, Store.NOT_FINALIZED);
 
   public sealed interface Result {}
 
-  /// @param filter after rewriting
-  /// @param qos what the broker grants
+  /// @param filter the filter after rewriting
+  /// @param qos the QoS that the broker grants
   public record Passed(SubscriptionFilter filter, int qos) implements Result {}
 
   public record Refused(ReasonCode reason, String why) implements Result {}

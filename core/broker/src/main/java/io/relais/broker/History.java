@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
-/// What clients did, and what happened to messages. The broker remembers recent events, and can
-/// record new ones.
+/// The history of client activity and of what happened to messages. The broker remembers recent
+/// events, and can record new events on request.
 ///
 /// Owner: any thread.
 public final class History {
@@ -74,10 +74,10 @@ public final class History {
     return drops.recent();
   }
 
-  /// Records everything that the watch asks for, until [#unwatch]. This includes clients that are
-  /// already connected.
+  /// Records everything that the watch selects, until [#unwatch] is called. This includes clients
+  /// that are already connected.
   ///
-  /// @return completes when all loops know the watch
+  /// @return a future that completes when the watch is active on all loops
   public CompletableFuture<Void> watch(Watch watch) {
     if (watch.filter() != null) {
       tree.add(watch.filter(), new WatchedTopics(watch));

@@ -4,9 +4,9 @@ import io.relais.cluster.ChangedDefault;
 import io.relais.cluster.state.Generation;
 import io.relais.protocol.ProtocolVersion;
 
-/// Which clients get a CONNACK or DISCONNECT with a reason code when a node cannot serve them for a
-/// while. The other clients see only that the connection closes. Many client libraries treat a
-/// reason code as final, but reconnect after a closed connection.
+/// Which clients get a CONNACK or DISCONNECT with a reason code when a node is temporarily unable
+/// to serve them. The other clients see only that the connection closes. Many client libraries give
+/// up after a reason code, but reconnect after a closed connection.
 public enum MaintenanceReasonCodes {
   NEVER,
   MQTT_5,

@@ -72,7 +72,7 @@ public final class Measurements {
     return counters.drops();
   }
 
-  /// The other nodes for which subscriptions on this node have lately had to wait.
+  /// Returns the other nodes that have recently delayed subscriptions on this node.
   public Set<String> delayingNodes() {
     return remote.delayingNodes();
   }
@@ -81,8 +81,8 @@ public final class Measurements {
     return listenerCounters;
   }
 
-  /// The times from PUBLISH to PUBACK or PUBREC, for a sample of the messages that waited for the
-  /// store. One value for each loop.
+  /// Returns the times from PUBLISH to PUBACK or PUBREC, for a sample of the messages that waited
+  /// for the store. The list has one histogram per loop.
   public List<TimeCounts> ackTimes() {
     return loops.stream().map(LoopParts::loop).map(Loop::ackTimes).toList();
   }
@@ -112,8 +112,8 @@ public final class Measurements {
     return loops.size();
   }
 
-  /// Sends an empty task to a thread, and completes when it runs. This shows how busy the thread
-  /// is.
+  /// Submits an empty task to a thread, and completes when the task runs. The delay shows how busy
+  /// the thread is.
   ///
   /// @param index the index of a loop, or [#loops()] for the applier
   public CompletableFuture<?> reach(int index) {
@@ -125,7 +125,7 @@ public final class Measurements {
 
   // ---- topics
 
-  /// The latest message or will with control characters; null: there was none.
+  /// Returns the latest message or will with control characters, or null if there was none.
   public @Nullable ControlCharacterUse controlCharacters() {
     return loops.stream()
         .map(LoopParts::loop)
@@ -161,7 +161,7 @@ public final class Measurements {
 
   // ---- slow subscribers
 
-  /// Replaces the limits, and forgets the slow subscribers that were found by the old ones.
+  /// Replaces the limits, and forgets the slow subscribers that were found with the old limits.
   public void setSlowLimits(SlowLimits limits) {
     slowLimits = limits;
     for (LoopParts parts : loops) {
@@ -173,7 +173,7 @@ public final class Measurements {
     return slowLimits;
   }
 
-  /// The slowest subscribers of each loop, in no order.
+  /// Returns the slowest subscribers of each loop, in no particular order.
   public CompletableFuture<List<SlowSubscriber>> slowSubscribers() {
     return adminExecutor
         .queryLoops(loop -> loop.slow().worst(store.logTimeMillis()))
@@ -190,7 +190,8 @@ public final class Measurements {
                                 .toList()));
   }
 
-  /// A loop counts by the sequences of the queue, and so includes messages that the store dropped.
+  /// Corrects the number of waiting messages from the stored session. A loop derives that number
+  /// from the queue's sequence numbers, and so includes messages that the store dropped.
   private static SlowSubscriber withStored(
       SlowSubscriber subscriber, @Nullable KeptSession session) {
     return session == null

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Publishes messages for operators, and shows them published, retained and delayed messages.
+/// Lets operators publish messages, and read published, retained and delayed messages.
 ///
 /// Owner: any thread.
 public final class Messages {
@@ -62,7 +62,7 @@ public final class Messages {
 
   /// Publishes a message. Access rules do not apply.
   ///
-  /// @return fails with [Administration.Refused] if the store refuses the message
+  /// @return a future that fails with [Administration.Refused] if the store refuses the message
   public CompletableFuture<AckLevel> publish(Message message) {
     if (settings.get().mqtt().refusesControlCharacters()
         && !isPortable(message)
@@ -115,7 +115,8 @@ public final class Messages {
         && Topics.isPortable(PacketDecoder.trustedProperties(message.properties()));
   }
 
-  /// Operators must be able to delete a retained message that was allowed earlier.
+  /// Whether the message deletes a retained message. Operators must be able to delete a retained
+  /// message even if its topic is no longer allowed.
   private static boolean isDeletion(Message message) {
     return message.retain() && message.payload().length == 0;
   }
@@ -136,7 +137,8 @@ public final class Messages {
             });
   }
 
-  /// The publisher, or else the topic, selects the loop, so that its messages stay in order.
+  /// Publishes on a loop that is selected by the publisher, or by the topic if there is no
+  /// publisher, so that related messages stay in order.
   private CompletableFuture<AckLevel> send(Message message) {
     Distributor distributor =
         distributors.get(
@@ -191,9 +193,9 @@ public final class Messages {
         distributor.loop(), append, null, to -> to.publishStored(message, chosen), answer);
   }
 
-  /// Publishes an event of the broker itself at QoS 0, if events are on.
+  /// Publishes a broker event at QoS 0, if events are enabled.
   ///
-  /// @param topic begins with `$events/`
+  /// @param topic a topic that begins with `$events/`
   public void publishEvent(String topic, byte[] payload) {
     if (!settings.get().mqtt().events()) {
       return;
@@ -212,8 +214,8 @@ public final class Messages {
     tree.add(filter, tap);
   }
 
-  /// Completes when messages from all nodes reach the taps of this one, and their earlier retained
-  /// messages are stored here.
+  /// Completes when messages from all nodes reach this node's taps, and the messages that were
+  /// retained earlier on those nodes are stored on this node.
   public CompletableFuture<Boolean> afterAllKnow() {
     var known = new CompletableFuture<Boolean>();
     Loop loop = distributors.getFirst().loop();
@@ -222,8 +224,9 @@ public final class Messages {
     return known;
   }
 
-  /// Completes when each loop has read its sockets once more, the store has answered what it
-  /// submitted, and taps have got these messages.
+  /// Completes when the messages that have already arrived have reached the taps: each loop has
+  /// read its sockets once more, the store has responded to the loop's commands, and the messages
+  /// have been delivered.
   public CompletableFuture<?> afterArrived() {
     return CompletableFuture.allOf(
             distributors.stream()
@@ -252,7 +255,8 @@ public final class Messages {
             done.complete(true);
           }
         };
-    // A loop reads between two timers, but not between two tasks.
+    // Use two nested timers, because a loop reads its sockets between two timers, but not between
+    // two tasks.
     loop.eventLoop()
         .schedule(
             () -> loop.eventLoop().schedule(awaitStore, 1, TimeUnit.MILLISECONDS),

@@ -39,7 +39,8 @@ public final class NamedQueues {
     this.adminExecutor = adminExecutor;
   }
 
-  /// Creates the configured queues. One that is no longer configured stays, with its messages.
+  /// Creates the configured queues. A queue that is no longer configured is kept, with its
+  /// messages.
   public CompletableFuture<Void> configure(List<SubscriptionFilter> queues) {
     configuredQueues.set(queues);
     return CompletableFuture.allOf(
@@ -61,12 +62,12 @@ public final class NamedQueues {
     return adminExecutor.queryState(KeptState::namedQueues);
   }
 
-  /// Also those of shared groups.
+  /// Returns the depths of named queues and of the queues of shared groups.
   public CompletableFuture<List<KeptState.Depth>> depths(int limit) {
     return adminExecutor.queryState(state -> state.depths(limit));
   }
 
-  /// The connected consumers on all nodes.
+  /// Returns the number of connected consumers on all nodes.
   public int consumers(SubscriptionFilter queue) {
     SharedGroup localGroup = tree.group(queue);
     return (localGroup == null ? 0 : localGroup.size())

@@ -27,11 +27,12 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/// Tells the loops what the applier has done. Sessions learn about new entries in their queues,
-/// with one task for each loop and batch. Loops also get wills, delayed messages, and messages from
+/// Passes the applier's effects to the loops. Sessions are notified of new entries in their queues,
+/// with one task per loop and batch. Loops also receive wills, delayed messages, and messages from
 /// other nodes, and publish them.
 ///
-/// Owner: the applier's thread. Limits: about [NodeBudgets#transitBytesMax] wait for a flush.
+/// Owner: the applier's thread. Limits: about [NodeBudgets#transitBytesMax] bytes can wait for a
+/// flush.
 final class NodeEffects implements Effects {
   /// The new queue entries for the sessions of one loop.
   private static final class Wakes implements Runnable {
@@ -42,7 +43,7 @@ final class NodeEffects implements Effects {
     long[] epochs = new long[16];
     long bytes;
 
-    /// @return the memory that it takes
+    /// @return the memory that the entry uses, in bytes
     long add(Session session, long epoch, QueueEntry entry) {
       if (sessions.size() == epochs.length) {
         epochs = Arrays.copyOf(epochs, epochs.length * 2);
@@ -78,11 +79,12 @@ final class NodeEffects implements Effects {
   private final LoopBackpressure inflow;
   private final long heldBytesMax;
   private final AppliedMessages published;
-  private String sender = ""; // of the current entry
+  private String sender = ""; // the node that sent the current log entry
 
-  private long heldBytes; // by the entries that wait for the next flush
+  private long heldBytes; // memory used by the entries that wait for the next flush
   private boolean isOwnEntry = true;
-  private long chosenAt; // position of the last message for which this node was chosen; 0: none
+  // position of the last message for which this node was chosen, or 0 if none
+  private long chosenAt;
   private final DocumentChanges documents;
   private final Set<String> changedUsers = new HashSet<>();
 
@@ -152,7 +154,7 @@ final class NodeEffects implements Effects {
   @Override
   public void dropped(String clientId, Message message, DropReason reason) {
     if (!isOwnEntry) {
-      return; // another node counts it
+      return; // another node counts this drop
     }
     Counter counter = Counter.of(reason);
     counters.increment(counter);
@@ -171,7 +173,7 @@ final class NodeEffects implements Effects {
   public void published(Message message, List<SubscriptionFilter> groups) {
     boolean once = isOwnEntry;
     if (!once && message.qos() == 1 && !remote.isLinked(sender)) {
-      // That node cannot choose members of shared groups on this one.
+      // The sending node is not linked, so it cannot choose members of shared groups on this node.
       published.add(
           message, to -> to.publishFromNode(message, List.of(), group -> !groups.contains(group)));
     } else {
@@ -209,7 +211,7 @@ final class NodeEffects implements Effects {
   public void taken(String clientId, long epoch) {
     Session session = sessionRegistry.get(clientId);
     if (session != null) {
-      // As a task, because the answer to the older claim may still be on its way to this loop.
+      // Run as a task, because the response to the older claim may not have reached this loop yet.
       session.loop().eventLoop().execute(() -> session.connection().life().onSessionTaken(epoch));
     }
   }

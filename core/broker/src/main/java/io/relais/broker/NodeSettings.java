@@ -4,16 +4,18 @@ import io.relais.broker.rate.RateSettings;
 import io.relais.broker.trace.TraceLimits;
 import java.util.List;
 
-/// The settings of a broker that need a restart.
+/// The broker settings that can be changed only by a restart.
 ///
 /// @param name the name of the node
 /// @param loops the number of event loops, at least 1
 /// @param sharedPolicy how shared groups choose a member
 /// @param rates how fast clients may connect, publish and subscribe
 /// @param traces how many past events to remember
-/// @param ackRules the first rule that matches a topic overrides the level of the listener
-/// @param memoryBytes how much of the heap the broker may count on. Its budgets are shares of this
-/// @param usesEpoll whether to load a native library for it, if this system has epoll
+/// @param ackRules acknowledgement levels by topic. The first matching rule overrides the level of
+///   the listener
+/// @param memoryBytes how much of the heap is available to the broker. Its budgets are shares of
+///   this amount
+/// @param usesEpoll whether to load the native epoll library, if this system supports epoll
 public record NodeSettings(
     String name,
     int loops,
@@ -31,7 +33,7 @@ public record NodeSettings(
     ackRules = List.copyOf(ackRules);
   }
 
-  /// As in release ee8dce79.
+  /// Kept for compatibility with release ee8dce79.
   public NodeSettings(
       String name,
       int loops,

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /// An open listener of a broker.
 ///
-/// Owner: one thread at a time may open, change and close it. Each connection reads it once at its
-/// start.
+/// Owner: one thread at a time may open, change and close the listener. Each connection reads the
+/// listener's settings once, when it starts.
 public final class OpenListener {
   private final boolean ofBridge;
   private volatile AckLevel ackLevel;
@@ -40,12 +40,12 @@ public final class OpenListener {
     return ackLevel;
   }
 
-  /// Whether its only client is a bridge of this node, see [Broker#connectBridge].
+  /// Whether the listener's only client is a bridge of this node. See [Broker#connectBridge].
   public boolean isOfBridge() {
     return ofBridge;
   }
 
-  /// Whether new connections come too late.
+  /// Whether the listener has been closed to new connections.
   public boolean isClosed() {
     return closed;
   }
@@ -76,12 +76,12 @@ public final class OpenListener {
     return listener().address();
   }
 
-  /// The number of its open connections.
+  /// Returns the number of open connections on this listener.
   public int connections() {
     return listener().connections();
   }
 
-  /// Changes settings that need no new socket. They apply to new connections.
+  /// Changes settings that do not require a new socket. They apply to new connections.
   ///
   /// @param newSettings settings for which [ListenerSettings#needsNoOtherSocket] is true
   public void change(ListenerSettings newSettings, AckLevel level) {
@@ -89,7 +89,7 @@ public final class OpenListener {
     ackLevel = level;
   }
 
-  /// The certificates that new clients see; empty without TLS.
+  /// Returns the certificate chain that new clients receive, or an empty list without TLS.
   public List<X509Certificate> chain() {
     return listener().chain();
   }

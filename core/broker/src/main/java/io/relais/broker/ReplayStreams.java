@@ -18,12 +18,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/// Keeps the streams that clients can replay in line with the configuration, and deletes their old
-/// messages. In a cluster, the leader deletes them.
+/// Keeps the replay streams in sync with the configuration, and deletes their old messages. In a
+/// cluster, the leader deletes the messages.
 ///
 /// Owner: the first loop. Any thread may call the public methods.
 public final class ReplayStreams {
-  /// The streams may have this size however full the disk is. It is also the limit in memory.
+  /// The total size that the streams may have regardless of free disk space. This is also the limit
+  /// for an in-memory store.
   private static final long SMALL_BYTES = 64 << 20;
 
   private static final long POLL_INTERVAL_MILLIS = 1_000;
@@ -31,7 +32,7 @@ public final class ReplayStreams {
   /// An entry of `streams` in the configuration.
   public record Wanted(String name, String filter, Duration retention) {}
 
-  /// @param consumers the replays of clients that are connected to this node
+  /// @param consumers the number of replays of this stream by clients connected to this node
   public record Status(String name, StreamState state, int consumers) {}
 
   private final Store store;
@@ -48,9 +49,9 @@ public final class ReplayStreams {
     this.loop = loop;
   }
 
-  /// Completes when the store records messages for these streams.
+  /// Sets the configured streams. Completes when the store has begun to record messages for them.
   ///
-  /// @param bytesMax for all streams together
+  /// @param bytesMax the maximum total size of all streams
   public CompletableFuture<Void> configure(List<Wanted> streams, long bytesMax) {
     var done = new CompletableFuture<Void>();
     loop.eventLoop()
@@ -63,7 +64,9 @@ public final class ReplayStreams {
               if (isSame) {
                 done.complete(null);
               } else {
-                if (store.leads()) { // the limit of another node would delete messages everywhere
+                // only the leader trims, because a node's own limit would delete messages on all
+                // nodes
+                if (store.leads()) {
                   submit(new Command.TrimReplayStreams(bytesMax(), List.of()), () -> {});
                 }
                 submit(want(), () -> done.complete(null));
@@ -82,7 +85,8 @@ public final class ReplayStreams {
     return done;
   }
 
-  /// The name of a single node can change, so it uses none.
+  /// Returns the name under which this node requests streams. A single node uses an empty name,
+  /// because its real name can change.
   private String self() {
     return store.isShared() ? store.node() : "";
   }
@@ -90,7 +94,8 @@ public final class ReplayStreams {
   private Command want() {
     List<Command.WantedStream> streams = new ArrayList<>();
     for (Wanted stream : wanted) {
-      long id = ThreadLocalRandom.current().nextLong(1, 1L << 53); // exact in any JSON reader
+      // below 2^53, so that every JSON parser reads the ID exactly
+      long id = ThreadLocalRandom.current().nextLong(1, 1L << 53);
       streams.add(
           new Command.WantedStream(
               Streams.REPLAY + stream.name, id, stream.filter, List.of(Streams.REPLAY)));
@@ -127,7 +132,8 @@ public final class ReplayStreams {
     return stream != null && stream.wanted().containsKey(self());
   }
 
-  /// One command deletes only some messages, so this repeats as long as it deletes any.
+  /// Deletes old messages. One command deletes only a limited number, so this repeats until no more
+  /// are deleted.
   private void trim(long nowMillis) {
     Streams streams = store.replayStreams();
     List<Command.Cutoff> cutoffs = new ArrayList<>();
@@ -160,8 +166,8 @@ public final class ReplayStreams {
     return store.replayStreams().all().stream().mapToLong(StreamState::first).sum();
   }
 
-  /// The streams never take more than half of the space that they could use. So they give way
-  /// before publishers are refused.
+  /// Returns the size limit of the streams. They use at most half of the disk space available to
+  /// them, so they shrink before publishers are refused.
   private long bytesMax() {
     long used = store.replayStreams().all().stream().mapToLong(StreamState::bytes).sum();
     long room = store.isDurable() ? store.spareBytes() / 2 + used / 2 : 0;
@@ -179,7 +185,7 @@ public final class ReplayStreams {
             });
   }
 
-  /// Sorted by name.
+  /// Returns the status of all streams, sorted by name.
   public CompletableFuture<List<Status>> list() {
     return adminExecutor
         .queryLoops(loopParts -> loopParts.replays().streams())

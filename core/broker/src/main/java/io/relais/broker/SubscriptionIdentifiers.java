@@ -4,9 +4,10 @@ import io.relais.protocol.Properties;
 import io.relais.protocol.Property;
 import java.util.List;
 
-/// How a message is sent that matches subscriptions with different identifiers.
+/// How the broker sends a message that matches several subscriptions with different identifiers.
 public enum SubscriptionIdentifiers {
-  /// Separate for Node-RED, which reads only one identifier of a message. Otherwise together.
+  /// Like [#SEPARATE] for Node-RED, which reads only one identifier per message. Like [#TOGETHER]
+  /// for all other clients.
   AUTO,
   /// One copy with all identifiers. [MQTT-3.3.4-4]
   TOGETHER,
@@ -18,8 +19,8 @@ public enum SubscriptionIdentifiers {
         || this == AUTO && (clientId.startsWith("nodered") || isOfNodeRed(connect));
   }
 
-  /// Node-RED asks for response information, and then for problem information, although that is the
-  /// default. It announces no limits.
+  /// Recognizes Node-RED by its CONNECT properties. Node-RED requests response information and then
+  /// problem information, although the latter is the default. It announces no limits.
   private static boolean isOfNodeRed(Properties connect) {
     return connect.intValue(Property.REQUEST_RESPONSE_INFORMATION, 0) == 1
         && connect.intValue(Property.REQUEST_PROBLEM_INFORMATION, 0) == 1

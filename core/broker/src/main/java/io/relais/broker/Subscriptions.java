@@ -43,10 +43,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// All subscriptions, for operators: by client, by filter, or by the topic of a message. Includes
-/// those of disconnected clients.
+/// Lets operators query subscriptions by client, by filter, or by the topic of a message. Includes
+/// the subscriptions of offline clients.
 ///
-/// Owner: any thread. Limits: the caller chooses the size of pages.
+/// Owner: any thread. Limits: the caller chooses the page size.
 public final class Subscriptions {
   private static final int CLIENTS_AT_ONCE = 5_000;
   private static final long SETTLES_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -77,13 +77,13 @@ public final class Subscriptions {
 
   // ---- by client
 
-  /// Subscriptions, sorted by client id and then by filter.
+  /// Returns a page of subscriptions, sorted by client ID and then by filter.
   ///
-  /// @param idFilter selects client ids
-  /// @param afterClient the client of the last subscription of the previous page; null: from the
-  ///   first
-  /// @param afterFilter its filter, as the client wrote it; null: the previous page had all of that
-  ///   client's subscriptions
+  /// @param idFilter selects client IDs
+  /// @param afterClient the client of the last subscription on the previous page, or null for the
+  ///   first page
+  /// @param afterFilter the filter of that subscription as the client wrote it, or null if the
+  ///   previous page included all of that client's subscriptions
   public CompletableFuture<List<SubscriptionState>> list(
       Predicate<String> idFilter,
       @Nullable String afterClient,
@@ -92,7 +92,8 @@ public final class Subscriptions {
     return list(idFilter, afterClient, afterFilter, limit, limit);
   }
 
-  /// Some clients have no subscriptions, so this goes on until the page is full.
+  /// Reads further batches of clients until the page is full, because some clients have no
+  /// subscriptions.
   private CompletableFuture<List<SubscriptionState>> list(
       Predicate<String> idFilter,
       @Nullable String afterClient,
@@ -102,7 +103,7 @@ public final class Subscriptions {
     List<String> ids = clients.ids(idFilter, afterClient, clientsAtOnce);
     boolean isLastBatch = ids.size() < clientsAtOnce;
     if (afterClient != null && afterFilter != null && idFilter.test(afterClient)) {
-      ids.addFirst(afterClient); // the last client of the previous page may have more
+      ids.addFirst(afterClient); // the last client of the previous page may have more subscriptions
     }
     return listOf(ids, afterClient, afterFilter, limit)
         .thenComposeAsync(
@@ -111,7 +112,8 @@ public final class Subscriptions {
                     ? CompletableFuture.completedFuture(found)
                     : list(idFilter, ids.getLast(), null, limit - found.size(), CLIENTS_AT_ONCE)
                         .thenApply(more -> Stream.concat(found.stream(), more.stream()).toList()),
-            Threads.light()::start); // not on a loop, because it reads all client IDs
+            // continue off the loop, because the next batch scans all client IDs
+            Threads.light()::start);
   }
 
   private CompletableFuture<List<SubscriptionState>> listOf(
@@ -147,8 +149,8 @@ public final class Subscriptions {
         });
   }
 
-  /// The subscriptions of these clients, in the order of the ids. Clients that are gone are left
-  /// out.
+  /// Returns the subscriptions of these clients, in the order of the IDs. Clients that have neither
+  /// a connection nor a stored session are omitted.
   public CompletableFuture<List<ClientSubscriptions>> of(List<String> clientIds) {
     return adminExecutor
         .querySessions(
@@ -180,11 +182,11 @@ public final class Subscriptions {
             });
   }
 
-  /// Ends one subscription of a client, connected or away.
+  /// Removes one subscription of a connected or offline client.
   ///
-  /// @param filter as [#list] gives it, after the rules that rewrite topics
-  /// @return whether it existed; ends with [Administration.Refused] if the client keeps connecting
-  ///   or disconnecting for two seconds
+  /// @param filter the filter as [#list] returns it, after the rewrite rules have been applied
+  /// @return whether the subscription existed. The future fails with [Administration.Refused] if
+  ///   the client keeps connecting or disconnecting for two seconds
   public CompletableFuture<Boolean> end(String clientId, SubscriptionFilter filter) {
     return end(clientId, filter, System.nanoTime() + SETTLES_NANOS);
   }
@@ -207,7 +209,8 @@ public final class Subscriptions {
             });
   }
 
-  /// @return empty while the session changes hands
+  /// @return whether the subscription existed, or empty while the client is connecting or
+  ///   disconnecting
   private CompletableFuture<Optional<Boolean>> tryToEnd(
       String clientId, SubscriptionFilter filter) {
     Session session = sessionRegistry.get(clientId);
@@ -239,10 +242,10 @@ public final class Subscriptions {
 
   // ---- by filter
 
-  /// A page of the filters that somebody subscribed to, sorted.
+  /// Returns a sorted page of the filters that have subscribers.
   ///
-  /// @param predicate selects filters, written like those of [FilterState]
-  /// @param after the last filter of the previous page; null: from the first
+  /// @param predicate selects filters, which have the same format as in [FilterState]
+  /// @param after the last filter of the previous page, or null for the first page
   public CompletableFuture<Page<FilterState>> filters(
       Predicate<String> predicate, @Nullable String after, int limit) {
     List<String> filters = firstFilters(predicate, after, limit + 1);
@@ -326,12 +329,13 @@ public final class Subscriptions {
     }
   }
 
-  /// A filter, written like those of [FilterState], without the prefix of its group.
+  /// Removes the `$share` or `$queue` prefix and the group name from a filter in the format of
+  /// [FilterState].
   public static String plain(String filter) {
     return parse(filter).filter();
   }
 
-  /// Whether a filter, written like those of [FilterState], matches a topic.
+  /// Whether a filter in the format of [FilterState] matches a topic.
   public static boolean matches(String filter, String topic) {
     return Topics.matches(parse(filter).filter(), topic);
   }
@@ -343,10 +347,10 @@ public final class Subscriptions {
     return distributors.getFirst().router().route(topic, Message.topicBytes(topic)).otherNodes();
   }
 
-  /// Who would get a message on this topic.
+  /// Returns the subscribers that would receive a message on this topic.
   ///
-  /// @param withStored selects, by client ID, the stored sessions to add to the clients of this
-  ///   node
+  /// @param withStored selects, by client ID, the stored sessions to include in addition to the
+  ///   clients of this node
   public CompletableFuture<Recipients> recipients(String topic, Predicate<String> withStored) {
     Route route = distributors.getFirst().router().route(topic, Message.topicBytes(topic));
     Map<String, List<StoredSubscription>> found = new LinkedHashMap<>();
@@ -397,13 +401,14 @@ public final class Subscriptions {
         });
   }
 
-  /// Which of these clients have a subscription that matches the topic, but may not read it.
-  /// Clients that are not connected are left out.
+  /// Returns the subset of these clients that have a subscription that matches the topic, but may
+  /// not read the topic. Clients that are not connected are omitted.
   public CompletableFuture<Set<String>> withoutPermission(List<String> clientIds, String topic) {
     return those(clientIds, outbound -> outbound.holdsBack(topic));
   }
 
-  /// Which of these clients get no more messages of QoS 1 and 2, because they acknowledge none.
+  /// Returns the subset of these clients that receive no more QoS 1 and 2 messages, because they do
+  /// not acknowledge any.
   public CompletableFuture<Set<String>> stalled(List<String> clientIds) {
     return those(clientIds, outbound -> outbound.flow().isStalled());
   }

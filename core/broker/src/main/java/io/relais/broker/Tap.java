@@ -5,10 +5,10 @@ import io.relais.storage.Message;
 /// Receives each message that matches a filter, like a subscriber at QoS 0, but without a session.
 /// Live streams of the API and webhooks use it.
 public interface Tap {
-  /// Runs on the loop that publishes, so it must not wait.
+  /// Called on the publishing loop, so it must not block.
   void offer(Message message);
 
-  /// Whether only one node of a cluster must get each message: the one of the publisher.
+  /// Whether each message must reach this tap on only one node of a cluster, the publisher's node.
   default boolean isOncePerCluster() {
     return false;
   }

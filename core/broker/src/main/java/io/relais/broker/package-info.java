@@ -1,5 +1,6 @@
-/// `Broker` wires the layers in the packages below, which ARCHITECTURE.md lists. This package also
-/// keeps the types that releases have promised: settings, and `Administration` with its parts.
+/// `Broker` wires the layers in the subpackages, which ARCHITECTURE.md lists. This package also
+/// contains the types that earlier releases have promised to keep compatible: the settings, and
+/// `Administration` with its parts.
 @NullMarked
 package io.relais.broker;
 

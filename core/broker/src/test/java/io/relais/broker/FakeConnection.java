@@ -24,11 +24,12 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// An MQTT connection without a socket. It has a real [Outbox], and notes what it is asked to do.
+/// An MQTT connection without a socket. It has a real [Outbox], and records the calls that it
+/// receives.
 public final class FakeConnection implements ConnectionControl {
   public static final int PAYLOAD_BYTES_MAX = 100;
 
-  /// Packets that the client has sent while reading was paused.
+  /// Handles the packets that the client sent while reading was paused.
   public interface Input {
     void handle() throws MalformedPacket;
   }
@@ -48,10 +49,10 @@ public final class FakeConnection implements ConnectionControl {
     this.trace = new ConnectionTrace(parts.timeline(), new Watches(), outbox, client.address());
   }
 
-  /// The packets that have left since the last call.
+  /// Returns the packets that were sent since the last call.
   List<Packet> takeSent() throws MalformedPacket {
     while (channel.runScheduledPendingTasks() >= 0 || channel.hasPendingTasks()) {
-      channel.runPendingTasks(); // a large payload leaves in several turns
+      channel.runPendingTasks(); // a large payload is written over several turns
     }
     var all = new ByteArrayOutputStream();
     for (ByteBuf buffer; (buffer = channel.readOutbound()) != null; ) {

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps what a loop asks of the store, until the test answers it.
+/// Queues the requests that a loop sends to the store, until the test responds to them.
 public final class FakeLane implements Lane {
   private record Submitted(Command command, Consumer<Outcome> outcome) {}
 
@@ -27,12 +27,12 @@ public final class FakeLane implements Lane {
   public int looks;
   private final ArrayDeque<Read> reads = new ArrayDeque<>();
 
-  /// The commands that have no answer yet, oldest first.
+  /// Returns the pending commands, oldest first.
   public List<Command> commands() {
     return submitted.stream().map(Submitted::command).toList();
   }
 
-  /// Answers the oldest command.
+  /// Completes the oldest pending command with `outcome`.
   public void answer(Outcome outcome) {
     submitted.remove().outcome.accept(outcome);
   }
@@ -41,15 +41,16 @@ public final class FakeLane implements Lane {
     return !reads.isEmpty();
   }
 
-  /// Answers the oldest read from a queue that has these entries.
+  /// Completes the oldest pending read, as if the queue contained these entries.
   public void answerRead(List<QueueEntry> queue) {
     Read read = reads.remove();
     read.page.accept(queue.stream().filter(entry -> entry.sequence() >= read.from).toList());
   }
 
-  /// Answers the reads of retained messages, also those that the answers cause.
+  /// Completes the pending reads of retained messages, including any reads that the responses
+  /// trigger.
   ///
-  /// @return their number
+  /// @return the number of reads
   public int answerRetainedReads(State state) {
     int count = 0;
     for (; !retainedReads.isEmpty(); count++) {
@@ -131,7 +132,7 @@ public final class FakeLane implements Lane {
 
   @Override
   public <T> void look(Function<KeptState, T> query, Consumer<T> answer) {
-    looks++; // like a store whose disk hangs, it never answers
+    looks++; // never responds, like a store whose disk hangs
   }
 
   @Override

@@ -60,8 +60,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// The real parts of a node with one loop, but without threads. The test sets the time, runs the
-/// tasks of the loop, and answers in place of the store.
+/// The real components of a node with one loop, but without threads. The test sets the time, runs
+/// the loop's tasks, and responds in place of the store.
 public final class OneLoop implements AutoCloseable {
   public static final int RECEIVE_MAXIMUM = 3;
   static final int BACKLOG_MESSAGES_MAX = 2;
@@ -158,12 +158,12 @@ public final class OneLoop implements AutoCloseable {
     this(owner, memoryBytes, Options.DEFAULT, false);
   }
 
-  /// A node whose dispatchers let the store move every entry, as in a cluster.
+  /// Creates a node whose dispatchers move every entry through the store, as in a cluster.
   public static OneLoop withClusteredDispatchers() {
     return new OneLoop(null, 1 << 30, Options.DEFAULT, true);
   }
 
-  /// @param owner the thread that owns the parts; null: that of the test
+  /// @param owner the thread that owns the components, or null for the test's thread
   public OneLoop(@Nullable EventLoop owner, long memoryBytes, Options options, boolean clustered) {
     settings = options.settings();
     tasks.freezeTime();
@@ -235,7 +235,8 @@ public final class OneLoop implements AutoCloseable {
       return inbound(new SingleNodePaths(parts.distributor(), applied, AckLevel.PERSISTED));
     }
 
-    /// The node has no leases, so it does not know the subscribers of the others.
+    /// Creates the inbound side as in a cluster. The node has no leases, so it does not know the
+    /// subscribers of other nodes.
     public Inbound inboundInCluster() {
       return inbound(new ClusterPaths(connection, parts.distributor(), store, remote, applied));
     }
@@ -274,7 +275,7 @@ public final class OneLoop implements AutoCloseable {
       return subscription;
     }
 
-    /// Ends the session of the member of a shared group.
+    /// Ends the session of a shared group's member.
     public void leave(Subscription member) {
       endSession();
       leaveGroup(member);
@@ -292,18 +293,19 @@ public final class OneLoop implements AutoCloseable {
       dispatchers.onMembers(member.stored.filter());
     }
 
-    /// The store has released the session.
+    /// The last step of [#leave]: signals that the store has released the session.
     public void release() {
       outbound.groupMember().onReleased();
     }
 
-    /// Ends the turn, and returns what the client has got since the last call.
+    /// Ends the turn, and returns the packets that the client has received since the last call.
     public List<Packet> received() throws MalformedPacket {
       runTasks();
       return connection.takeSent();
     }
 
-    /// Like [#received], for a client that gets nothing but messages.
+    /// Like [#received], but returns the payloads. The client must have received only PUBLISH
+    /// packets.
     public List<String> payloads() throws MalformedPacket {
       return received().stream()
           .map(packet -> new String(((Packet.Publish) packet).payload(), UTF_8))
@@ -342,7 +344,7 @@ public final class OneLoop implements AutoCloseable {
     return new QueueEntry(sequence, message, message.qos(), false, QueueEntry.NO_IDS, false);
   }
 
-  /// Lets routing know that a named queue exists.
+  /// Stores a named queue, so that routing finds it.
   public void storeQueue(String filter) throws MalformedPacket {
     state.apply(new Command.OpenQueue(SubscriptionFilter.parse(filter), 1), nowMillis);
   }
@@ -359,7 +361,7 @@ public final class OneLoop implements AutoCloseable {
     return lane.answerRetainedReads(state);
   }
 
-  /// Lets other sessions use this much of the memory for waiting messages.
+  /// Simulates other sessions that use this much of the memory for waiting messages.
   public void holdElsewhere(int payloadBytes) {
     MessageMemory memory = parts.budgets().messages();
     assertThat(
@@ -367,9 +369,9 @@ public final class OneLoop implements AutoCloseable {
         .isTrue();
   }
 
-  /// Lets a slow client hold a payload that is being sent.
+  /// Simulates a slow client that holds a payload while it is being sent.
   ///
-  /// @return ends that download
+  /// @return an action that ends the transfer
   public Runnable sendElsewhere(int payloadBytes) {
     MessageMemory memory = parts.budgets().messages();
     byte[] payload = memory.beginSending(new byte[payloadBytes]);
@@ -393,7 +395,7 @@ public final class OneLoop implements AutoCloseable {
     tasks.runPendingTasks();
   }
 
-  /// The duties of a node without clients.
+  /// Creates the `LocalClients` of a node that has no clients.
   public LocalClients localClients(boolean isDrained) {
     return new LocalClients(loop, new SessionRegistry(store), () -> isDrained);
   }

@@ -2,15 +2,15 @@ package io.relais.cluster;
 
 import org.jspecify.annotations.Nullable;
 
-/// The default of a setting that is different in new installations. Existing installations keep the
-/// old value until the operator sets the setting.
+/// A setting whose default is different in new installations. Existing installations keep the old
+/// default until the operator configures the setting.
 ///
-/// @param setting its name in the configuration
-/// @param since the first `Generation` that has the new value
+/// @param setting the name of the setting in the configuration
+/// @param since the first `Generation` that has the new default
 public record ChangedDefault<T>(String setting, int since, T oldValue, T newValue) {
-  /// The value that applies. Any thread.
+  /// Returns the value that applies. May be called from any thread.
   ///
-  /// @param configured null if the operator has not set the setting
+  /// @param configured the configured value, or null if the operator has not configured the setting
   public T resolve(@Nullable T configured, Store store) {
     if (configured != null) {
       return configured;
@@ -18,7 +18,8 @@ public record ChangedDefault<T>(String setting, int since, T oldValue, T newValu
     return isOldIn(store) ? oldValue : newValue;
   }
 
-  /// Whether the installation is older than the new value. Any thread.
+  /// Whether the installation was created before the default changed. May be called from any
+  /// thread.
   public boolean isOldIn(Store store) {
     return store.generation() < since;
   }

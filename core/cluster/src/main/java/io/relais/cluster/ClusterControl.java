@@ -36,12 +36,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What operators can do with a cluster: add and remove members, drain them, choose the leader, and
-/// finish an upgrade. Every node accepts each request, and passes it on if another node must do the
-/// work.
+/// The cluster operations for operators: adding and removing members, draining them, transferring
+/// the leadership, and finalizing an upgrade. Every node accepts each request, and forwards it if
+/// another node must do the work.
 ///
-/// Owner: any thread that may wait, unless a method says otherwise. Limits: [#MEMBERS_MAX] members,
-/// and one change of the voters at a time.
+/// Owner: any thread. Methods may block unless their comment says otherwise. Limits: [#MEMBERS_MAX]
+/// members, and one change to the set of voters at a time.
 public final class ClusterControl {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterControl.class);
   private static final int MEMBERS_MAX = 15;
@@ -50,7 +50,7 @@ public final class ClusterControl {
   private static final Duration LINKS_MAX = Duration.ofSeconds(1);
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /// A request cannot be carried out. The message tells the operator why.
+  /// Thrown when a request cannot be carried out. The message tells the operator why.
   public static final class Refused extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -63,17 +63,19 @@ public final class ClusterControl {
     }
   }
 
-  /// The clients of this node.
+  /// How this node serves clients.
   ///
-  /// @param address where they connect, as `HOST:PORT`. Empty: unknown
-  /// @param sendAway disconnects all of them, without waiting
+  /// @param address supplies the address that clients connect to, as `HOST:PORT`, or an empty
+  ///   string if it is unknown
+  /// @param sendAway disconnects all clients, without blocking
   public record Service(Supplier<String> address, Runnable sendAway) {}
 
-  /// The state of this node that outlasts the opening of its log.
+  /// The state of this node that is preserved when its log is closed and reopened.
   interface Self {
     Presence presence();
 
-    /// See `StepAside.refusesClients`.
+    /// Whether this node refuses clients because it is stepping aside, see
+    /// `StepAside.refusesClients`.
     boolean refusesClients();
 
     List<NodeProblem> problems();
@@ -90,7 +92,7 @@ public final class ClusterControl {
   private final Requests requests;
   private final SharedLimits limits;
   private final ReentrantLock changingVoters = new ReentrantLock();
-  private volatile @Nullable Service service; // null: the node is starting
+  private volatile @Nullable Service service; // null while the node is starting
   private volatile boolean draining;
   private volatile boolean stopping;
 
@@ -128,23 +130,24 @@ public final class ClusterControl {
     return limits;
   }
 
-  /// See [NodeTls#firstToExpire]. Null if the nodes do not use TLS. Any thread.
+  /// Returns the cluster TLS certificate that expires first (see [NodeTls#firstToExpire]), or null
+  /// if the nodes do not use TLS. May be called from any thread.
   public @Nullable X509Certificate certificate() {
     NodeTls tls = settings.tls();
     return tls == null ? null : tls.firstToExpire();
   }
 
-  // ---- the start of this node
+  // ---- startup of this node
 
-  /// Waits briefly for the links to the nodes that have clients. Without a link, their subscribers
-  /// would miss the first QoS 0 messages from here.
+  /// Waits briefly for the direct links to the nodes that serve clients. Without a link, the
+  /// subscribers on those nodes would miss the first QoS 0 messages from this node.
   public void awaitLinks() {
     await(
         LINKS_MAX,
         () -> serving(peers.present()).stream().map(Presence::node).allMatch(peers::isLinked));
   }
 
-  /// The listeners are open.
+  /// Marks this node as serving clients. Called once the listeners are open.
   public void serve(Service clients) {
     service = clients;
   }
@@ -153,7 +156,7 @@ public final class ClusterControl {
     return service != null && !isDraining();
   }
 
-  /// Where clients reach this node. Empty: unknown.
+  /// Returns the address at which clients reach this node, or an empty string if it is unknown.
   public String clientAddress() {
     Service currentService = service;
     return currentService == null ? "" : currentService.address.get();
@@ -170,16 +173,17 @@ public final class ClusterControl {
     return settings.tls() != null;
   }
 
-  /// The address that a node has with `cluster.discovery`. Null if that is not configured.
+  /// Returns the address of a node as derived from `cluster.discovery`, or null if that setting is
+  /// not configured.
   public @Nullable InetSocketAddress discoveredAddress(String member) {
     InetSocketAddress name = settings.discovery();
     return name == null ? null : ClusterSettings.addressBelow(name, member);
   }
 
-  /// Allows a node to join. It counts for the majority only after it has started and copied the
-  /// data.
+  /// Allows a node to join. The node counts toward the majority only after it has started and
+  /// copied the data.
   ///
-  /// @param votes false: it never counts
+  /// @param votes false for a non-voting member, which never counts toward the majority
   public void add(String member, InetSocketAddress address, boolean votes) throws Refused {
     leader();
     Roster roster = members.roster();
@@ -208,13 +212,15 @@ public final class ClusterControl {
     store(roster.with(member, address, votes));
   }
 
-  /// On the leader. The log refuses even unchanged voters until its last change is committed.
+  /// Removes a member's vote. Runs on the leader. Until the previous membership change is
+  /// committed, the log refuses this request even if the voters would not change.
   private void takeVote(String member) throws Refused {
     lockVoters();
     try {
       Map<String, Presence> present = peers.presentNow();
       Presence leaving = present.get(member);
-      // A node without data gives up a vote that it cannot use. A damaged one can still vote.
+      // A node without data may always give up its vote, which it cannot use. A node with damaged
+      // data can still vote, so check that the others can do without it.
       if (leaving != null
           && leaving.health().isDamaged()
           && joined().contains(member)
@@ -228,7 +234,8 @@ public final class ClusterControl {
     }
   }
 
-  /// On the leader: agrees that a member with a full disk leaves the log to the others.
+  /// Allows a member with a full disk to stop taking part in the log, if the other nodes can
+  /// continue without it. Runs on the leader.
   private void letStepAside(String member) throws Refused {
     lockVoters();
     try {
@@ -242,7 +249,8 @@ public final class ClusterControl {
     }
   }
 
-  /// On the leader: sends the log to a member without data, then lets it vote.
+  /// Sends the log to a member that has no data, and then lets that member vote. Runs on the
+  /// leader.
   private void admit(String member) throws Refused {
     lockVoters();
     try {
@@ -265,9 +273,11 @@ public final class ClusterControl {
 
   // ---- removing
 
-  /// Removes a member for good. If it runs, it drains first and stops afterwards.
+  /// Removes a member permanently. If the member is running, it is drained first and stops after
+  /// the removal.
   ///
-  /// @param accepted runs before the removal, while this node can still write to the log
+  /// @param accepted the callback to run before the removal, while this node can still write to the
+  ///   log
   public void remove(String member, Runnable accepted) throws Refused {
     leader();
     Map<String, Presence> present = peers.presentNow();
@@ -313,12 +323,14 @@ public final class ClusterControl {
     return other != null && other.standing() == Presence.Standing.MEMBER;
   }
 
-  /// On the leader. The vote goes first: the member stops when it sees the new roster, and the
-  /// change of the voters may still need it.
+  /// Removes a member. Runs on the leader. The vote is removed before the roster changes, because
+  /// the member stops when it sees the new roster, and changing the voters may still need that
+  /// member.
   private void dismiss(String member) throws Refused {
     Set<String> joined = joined();
     if (!joined.contains(member) && joined.size() > 1) {
-      // Without the lock, because a learner that cannot copy the log holds it again and again.
+      // Do not take the lock, because a learner that fails to copy the log acquires it again with
+      // each retry.
       store(members.roster().without(member));
       return;
     }
@@ -350,7 +362,7 @@ public final class ClusterControl {
     return others;
   }
 
-  /// The members that get the log.
+  /// Returns the members that receive the log, whether or not they vote.
   private Set<String> joined() {
     Set<String> all = new TreeSet<>(log.status().voters());
     all.addAll(log.nonVoters());
@@ -381,14 +393,15 @@ public final class ClusterControl {
     return members.roster().format();
   }
 
-  /// Whether all members have been upgraded, and wait for [#finalizeUpgrade]. Any thread, without
-  /// waiting.
+  /// Whether all members have been upgraded and are waiting for [#finalizeUpgrade]. Does not block,
+  /// and may be called from any thread.
   public boolean isUpgradePending() {
     return format() < ClusterFormats.OWN.newest()
         && notUpgraded(members.roster(), peers.present()).isEmpty();
   }
 
-  /// Switches on the newest format of this version. Earlier versions cannot run afterwards.
+  /// Enables the newest cluster format that this version supports. Afterwards, earlier versions can
+  /// no longer run in the cluster.
   public void finalizeUpgrade() throws Refused {
     leader();
     Roster roster = members.roster();
@@ -404,7 +417,7 @@ public final class ClusterControl {
     store(roster.withFormat(ClusterFormats.OWN.newest()));
   }
 
-  /// The other members that do not answer, or run the second release or the first.
+  /// Returns the other members that are unreachable or run one of the first two releases.
   public List<String> olderNodes() {
     Map<String, Presence> present = peers.present();
     return members.roster().names().stream()
@@ -428,7 +441,7 @@ public final class ClusterControl {
 
   /// Makes another node the leader.
   ///
-  /// @param to null: any node that is ready
+  /// @param to the node that should lead, or null for any node that is ready
   /// @return the new leader
   public String transfer(@Nullable String to) throws Refused {
     String leader = leader();
@@ -510,10 +523,11 @@ public final class ClusterControl {
     }
   }
 
-  /// Drains this node because it stops. If no other node is ready, its clients are left alone.
+  /// Drains this node because it is shutting down. If no other node is ready, this node's clients
+  /// stay connected.
   public void drainToStop() {
     stopping = true;
-    draining = true; // first, so that nodes that stop together do not choose each other
+    draining = true; // set first, so that nodes that stop together do not choose each other
     if (service != null && !serving(peers.presentNow()).isEmpty()) {
       handOver();
     }
@@ -536,7 +550,8 @@ public final class ClusterControl {
     }
   }
 
-  /// Any thread, without waiting.
+  /// Whether this node sends its clients to other nodes. Does not block, and may be called from any
+  /// thread.
   public boolean isDraining() {
     return draining || self.refusesClients();
   }
@@ -545,8 +560,8 @@ public final class ClusterControl {
     return self.problems();
   }
 
-  /// The client address of another node that is ready, chosen at random. Null if there is none. Any
-  /// thread, without waiting.
+  /// Returns the client address of a randomly chosen other node that is ready, or null if there is
+  /// none. Does not block, and may be called from any thread.
   public @Nullable String otherServer() {
     List<String> all =
         serving(peers.present()).stream()
@@ -560,7 +575,7 @@ public final class ClusterControl {
     return present.values().stream().filter(Presence::isServing).toList();
   }
 
-  // ---- between nodes
+  // ---- requests between nodes
 
   private void ask(String other, Change change, String member) throws Refused {
     String refusal;
@@ -574,7 +589,7 @@ public final class ClusterControl {
     }
   }
 
-  /// See [io.relais.cluster.peer.Peers.Duties#onChange].
+  /// Executes a change request on this node, see [io.relais.cluster.peer.Peers.Duties#onChange].
   String onChange(Change change, String member) {
     try {
       switch (change) {
@@ -601,7 +616,7 @@ public final class ClusterControl {
     }
   }
 
-  /// @return whether the condition came true in time
+  /// @return whether the condition became true before the timeout
   private boolean await(Duration timeout, BooleanSupplier condition) {
     long start = clock.nanos();
     while (!condition.getAsBoolean()) {

@@ -53,17 +53,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One run of a cluster member, without threads, files and sockets. It connects the state machines
-/// ([Startup], [HealthMonitor] and [StepAside]) to the [Machine] and to each other, and answers the
-/// other nodes.
+/// One run of a cluster member, independent of real threads, files and sockets. It connects the
+/// state machines ([Startup], [HealthMonitor] and [StepAside]) to the [Machine] and to each other,
+/// and responds to requests from the other nodes.
 ///
-/// Owner: the thread that starts the node. Afterwards, one thread calls [#watch]. The other nodes
-/// call [Duties] on any thread.
+/// Owner: the thread that starts the node. After startup, a single thread calls [#watch]. Requests
+/// from other nodes call [Duties] on any thread.
 final class ClusterMember {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMember.class);
 
   /// How often [#watch] must be called.
-  static final Duration WATCH_PERIOD = Duration.ofMillis(500); // as often as the others are queried
+  ///
+  /// As often as the other nodes are polled.
+  static final Duration WATCH_PERIOD = Duration.ofMillis(500);
 
   private static final Duration START_WATCH_PERIOD = Duration.ofMillis(200);
 
@@ -72,7 +74,7 @@ final class ClusterMember {
 
   private final ClusterSettings settings;
   private final KnownMembers members;
-  private final AtomicReference<Verdict> verdict; // Startup changes it
+  private final AtomicReference<Verdict> verdict; // updated by Startup
   private final Machine machine;
   private final StoreHealth health;
   private final Clock clock;
@@ -87,7 +89,8 @@ final class ClusterMember {
   private final ClusterSearch search;
   private final Startup startup;
   private volatile boolean isRepairing;
-  private volatile boolean isSpared; // see Majority.hasRoomWithout
+  // whether this node can step aside, see Majority.hasRoomWithout
+  private volatile boolean isSpared;
   private volatile boolean hasStarted;
   private volatile @Nullable Long repairedNanos;
   private volatile @Nullable EntryApplier entries;
@@ -118,16 +121,16 @@ final class ClusterMember {
     this.stepAside = new StepAside(new Leaver(), consent, clock);
     this.watches = new Interval(clock, START_WATCH_PERIOD);
     this.isRepairing = machine.hasDataSetAside();
-    // From here on, other nodes call the duties.
+    // From here on, requests from other nodes can call `duties`.
     this.peers = machine.connect(duties, addresses);
     this.search = new ClusterSearch(settings, peers, machine.random());
     this.startup = new Startup(settings, members, verdict, peers, new Starter(), clock);
     members.followBy(addresses::onRoster);
   }
 
-  /// Takes one step of the start.
+  /// Performs one step of the startup.
   ///
-  /// @return how long to wait before the next one
+  /// @return how long to wait before the next step
   /// @throws IOException if this node cannot be part of the cluster. The message says why
   Duration startStep() throws IOException, InterruptedException {
     if (watches.tryStart()) {
@@ -136,14 +139,14 @@ final class ClusterMember {
     return monitor.isStopping() ? START_WATCH_PERIOD : startup.step();
   }
 
-  /// Null until the start has finished.
+  /// Returns the open parts of this node, or null until startup has finished.
   @Nullable Open started() {
     return startup.currentStep() == Startup.Step.READY ? open : null;
   }
 
-  /// Checks the health of this node and the others.
+  /// Checks the health of this node and the other nodes.
   ///
-  /// @throws IOException why this node must stop
+  /// @throws IOException if this node must stop. The message says why
   void watch() throws IOException {
     if (members.membership() == null) {
       return;
@@ -156,11 +159,12 @@ final class ClusterMember {
         openLog == null ? localPresence.roster().voters() : Majority.voters(openLog);
     problems.update(localPresence, cluster.nodes(), peers.claims().clones());
     String unreadable = openLog == null ? null : openLog.takeReadFailure();
-    if (unreadable != null) { // the next start inspects the log, and decides whether it is corrupt
+    // the next startup inspects the log, and decides whether it is corrupt
+    if (unreadable != null) {
       health.onDamage(StoreException.readError(unreadable, null));
     }
     StoreException damage = started() == null ? null : health.failure();
-    // At its other steps, the start opens a closed log again.
+    // In its other steps, the startup reopens a closed log itself.
     boolean needsLog = started() != null || startup.currentStep() == Startup.Step.WITNESS;
     monitor.onLog(needsLog && openLog != null ? openLog.closeReason() : null);
     monitor.step(localPresence, cluster, voters, peers.claims().original(), damage);
@@ -209,7 +213,7 @@ final class ClusterMember {
     return openLog != null && openLog.leader() != null;
   }
 
-  /// Closes the log and the data of a start that has not finished.
+  /// Closes the log and the data after a startup that has not finished.
   void abandon() {
     Open running = open;
     ReplicatedLog witness = log;
@@ -228,7 +232,8 @@ final class ClusterMember {
     }
   }
 
-  /// @param waitsForLog why the node cannot use an external log, or null
+  /// @param waitsForLog the reason why the node cannot use its external log, or null if there is
+  ///   none
   StartDiagnosis.Situation situation(@Nullable String waitsForLog) {
     return new StartDiagnosis.Situation(
         members.membership(),
@@ -250,7 +255,8 @@ final class ClusterMember {
     return verdict().needsCopy() || membership != null && membership.phase() == Phase.DIFFERING;
   }
 
-  /// A node without a log does not know the leader, so it tries all nodes.
+  /// Sends a change request to the leader. A node without a log does not know which node leads, so
+  /// the request is tried on all nodes.
   private CompletableFuture<Boolean> askLeader(Change change) {
     return machine.inBackground(
         () -> {
@@ -258,7 +264,7 @@ final class ClusterMember {
           if (change == Change.STEP_ASIDE
               && running != null
               && running.control.onChange(change, settings.node()).isEmpty()) {
-            return true; // this node leads
+            return true; // this node is the leader
           }
           return peers.present().keySet().stream()
               .sorted()
@@ -288,7 +294,8 @@ final class ClusterMember {
   private void warnIfListDiffers() {
     Roster roster = members.roster();
     Map<String, InetSocketAddress> listed = settings.configured().addresses();
-    // A node that is down may be on its way to the listed address.
+    // Compare addresses only for running nodes, because a node that is down may be moving to its
+    // listed address.
     boolean differs =
         !listed.keySet().equals(roster.names())
             || peers.present().keySet().stream()
@@ -435,7 +442,8 @@ final class ClusterMember {
     }
   }
 
-  /// The replica of a node with damaged data. It applies nothing, and lets the log keep everything.
+  /// The replica of a node with damaged data. It applies no entries and creates no checkpoints, so
+  /// the log keeps all its entries.
   private record Witness(Position newestCheckpoint) implements ReplicatedLog.Replica {
     @Override
     public void apply(Position at, byte[] entry) {}
@@ -449,7 +457,7 @@ final class ClusterMember {
     public void fetchCheckpoint(String from) {}
   }
 
-  /// Answers requests of other nodes.
+  /// Responds to requests from other nodes.
   private final class Duties implements Peers.Duties, ClusterControl.Self {
     @Override
     public Presence presence() {
@@ -474,7 +482,8 @@ final class ClusterMember {
           health(membership, data));
     }
 
-    /// An external log can lose entries, so its milestones prove nothing.
+    /// Describes this node's health. With an external log, no milestones are reported, because that
+    /// log can lose entries and so milestones prove nothing.
     private Health health(@Nullable Membership membership, @Nullable EntryApplier data) {
       ReplicatedLog openLog = log;
       Open running = open;
@@ -499,7 +508,8 @@ final class ClusterMember {
       return problems.all();
     }
 
-    /// What is in the log, all nodes must be able to apply. Otherwise none of them could go on.
+    /// Parses the entry before appending it. Every node must be able to apply every log entry,
+    /// because an unreadable entry would halt all nodes.
     @Override
     public boolean onEntry(byte[] entry) {
       LogEntry.read(entry);

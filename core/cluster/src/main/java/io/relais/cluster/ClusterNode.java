@@ -48,15 +48,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts a node of a cluster, and opens the shared store. It gives a [ClusterMember] its files,
-/// its connections and its threads. With an external log, [ExternalStart] finds the data to start
-/// from.
+/// Starts a cluster node, and opens the shared store. Provides a [ClusterMember] with real files,
+/// connections and threads. With an external log, [ExternalStart] finds the data to start from.
 ///
 /// Owner: the thread that starts the node.
 public final class ClusterNode {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
 
-  /// How often a start repeats an inspection that has met a read error, with a second in between.
+  /// How many times the startup retries the data inspection after a read error, at intervals of one
+  /// second.
   private static final int READ_RETRIES = 10;
 
   private final Clock clock = Clock.SYSTEM;
@@ -70,7 +70,8 @@ public final class ClusterNode {
   private final StoreHealth health = new StoreHealth();
   private @Nullable Connections connections; // null until the member is created
 
-  /// @param external null: the nodes keep the log themselves
+  /// @param external the startup support for an external log, or null if the nodes keep the log
+  ///   themselves
   private record Connections(
       Peers peers,
       ClusterAddresses addresses,
@@ -96,7 +97,8 @@ public final class ClusterNode {
     this.hints = new ClusterHints(settings.data());
   }
 
-  /// Opens the store. Returns when this node has caught up with the others, which needs a majority.
+  /// Opens the store. Returns when this node has caught up with the other nodes, which requires a
+  /// majority.
   ///
   /// @param failed called if the node must stop, for example with `NodeRemovedException`
   /// @throws IOException if this node cannot be part of the cluster. The message says why
@@ -108,7 +110,7 @@ public final class ClusterNode {
         return new ClusterNode(settings, engines, inspect(settings, engines), failed).open();
       } catch (StartAgainException e) {
         LOG.info(e.getMessage());
-        var unused = Thread.interrupted(); // that was the watch
+        var unused = Thread.interrupted(); // clears the interrupt from StartWatch
       }
     }
   }
@@ -188,8 +190,8 @@ public final class ClusterNode {
     }
   }
 
-  /// Checks that a single node does not use the data of a cluster. Back in the cluster, it would
-  /// lose everything that it acknowledged alone.
+  /// Checks that a standalone node is not started on the data of a cluster member. When it rejoined
+  /// the cluster, the node would lose everything that it had acknowledged on its own.
   ///
   /// @throws IOException if the data directory belongs to a cluster, or is damaged
   public static void requireSingle(Path data, TableEngine engine) throws IOException {
@@ -209,7 +211,7 @@ public final class ClusterNode {
 
   private final class RealMachine implements Machine {
     private final RandomGenerator random = new SecureRandom();
-    private boolean hasFoundCheckpoint; // that fits an external log
+    private boolean hasFoundCheckpoint; // a checkpoint that matches the external log
 
     @Override
     public PeerView connect(Peers.Duties duties, ClusterAddresses addresses) throws IOException {

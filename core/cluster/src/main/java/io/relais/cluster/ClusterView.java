@@ -8,22 +8,23 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The cluster, as one node sees it.
+/// The state of the cluster, as one node sees it.
 ///
-/// @param leader the node that puts commands in order. Null: a majority has not agreed on one, and
-///   until it does, nothing is acknowledged
-/// @param members a majority of them must have each entry of the log
-/// @param silent members that have not answered the leader for some seconds. Other nodes do not
-///   know them
-/// @param addresses where the nodes reach each other, as `HOST:PORT`
+/// @param leader the node that puts commands in order, or null if no majority has agreed on a
+///   leader. Nothing is acknowledged until there is a leader
+/// @param members the nodes of which a majority must have each log entry
+/// @param silent the members that have not responded to the leader for several seconds. Only the
+///   leader has this information
+/// @param addresses the addresses at which the nodes reach each other, as `HOST:PORT`
 /// @param committed the index of the last entry that a majority has, as far as this node knows
 /// @param applied the index of the last entry that this node has applied
-/// @param external null: the nodes keep the log themselves
+/// @param external the state of the external log, or null if the nodes keep the log themselves
 /// @param slow the nodes that are so far behind that publishers wait for them
-/// @param differing the nodes whose data has differed from that of this one in the last hour
-/// @param obstacle what this node cannot reach, if it knows more than that no node leads
+/// @param differing the nodes whose data has differed from this node's data within the last hour
+/// @param obstacle a description of what this node cannot reach, or null if it knows nothing more
+///   specific than whether there is a leader
 /// @param isBehind whether this node applies the log so late that its clients would have to wait
-/// @param diskWait how long the log has lately waited for the disk of this node
+/// @param diskWait how long the log has recently had to wait for this node's disk
 public record ClusterView(
     @Nullable String leader,
     Set<String> members,
@@ -38,7 +39,7 @@ public record ClusterView(
     boolean isBehind,
     Duration diskWait) {
 
-  /// As in release ee8dce79.
+  /// The constructor of release ee8dce79, kept for compatibility.
   public ClusterView(
       @Nullable String leader,
       Set<String> members,
@@ -68,12 +69,13 @@ public record ClusterView(
     return leader != null;
   }
 
-  /// Whether the commands of this node do not get into the log.
+  /// Whether this node is unable to get its commands into the log.
   public boolean isCutOff() {
     return leader == null || obstacle != null;
   }
 
-  /// What a node that [#isCutOff] cannot reach, and what an operator can do about it.
+  /// For a node where [#isCutOff] is true, describes what the node cannot reach, and what an
+  /// operator can do about it.
   public String missing() {
     if (obstacle != null) {
       return obstacle;

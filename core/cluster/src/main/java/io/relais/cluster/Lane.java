@@ -14,18 +14,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The connection of one loop to the [Store]. The store applies commands in the order in which the
-/// loop submits them, and returns the outcomes on the loop in the same order, after they are stored
-/// safely. A single node makes an exception for QoS 0 messages and the upkeep of streams: their
-/// outcomes do not wait for the sync. Nothing is sent before [#flush], which the loop calls once in
-/// each turn.
+/// loop submits them. It returns the outcomes on the loop, in the same order, after the commands
+/// are safely stored. On a single node, QoS 0 messages and stream maintenance are exceptions: their
+/// outcomes do not wait for the sync. Nothing is sent to the store before [#flush], which the loop
+/// calls once per turn.
 ///
-/// Reads of queues, replays and retained messages take turns across all lanes, so their pages may
-/// come after the outcomes of later commands, and then include the changes of those commands.
+/// Reads of queues, replays and retained messages take turns across all lanes. Their pages may
+/// therefore arrive after the outcomes of later commands, and then include the changes of those
+/// commands.
 ///
 /// Owner: the loop.
 public interface Lane {
-  /// The messages of a publisher that will send a refused message again. If the disk has no room
-  /// for one of them, the store also refuses all later ones. They would overtake it otherwise.
+  /// The messages of one publisher that resends refused messages. If the disk has no room for one
+  /// message of the series, the store also refuses all later messages, which would otherwise
+  /// overtake the refused message.
   ///
   /// Owner: the applier.
   final class Series {
@@ -34,9 +36,9 @@ public interface Lane {
 
   void submit(Command command, Consumer<Outcome> outcome);
 
-  /// The same, for a caller that cares about the order of messages.
+  /// Like the two-argument `submit`, but for a caller that depends on the order of messages.
   ///
-  /// @param applied also gets the outcome, on the applier's thread, before the next command is
+  /// @param applied also receives the outcome, on the applier's thread, before the next command is
   ///   applied. It is not called if the command is refused before it is applied
   void submit(
       Command command,
@@ -44,22 +46,22 @@ public interface Lane {
       Consumer<Outcome> applied,
       Consumer<Outcome> outcome);
 
-  /// Submits a command without a waiting client. It causes no sync. Its outcome comes with the next
-  /// sync, perhaps after those of later commands.
+  /// Submits a command that no client is waiting for. The command does not trigger a sync. Its
+  /// outcome arrives with the next sync, possibly after the outcomes of later commands.
   void submitLater(Command command, Consumer<Outcome> outcome);
 
-  /// Like [#submitLater], for a message that must not slow anybody down. It does not count for
-  /// [#isCongested].
+  /// Like [#submitLater], but for a message that must not slow down any client. The message does
+  /// not count toward [#isCongested].
   ///
-  /// @return false if too many of these are waiting. Nothing was submitted then
+  /// @return false if the message was not submitted, because too many such messages are waiting
   boolean offer(Command.RecordMessage command, Consumer<Outcome> outcome);
 
-  /// Reads a page of a stream. It has only messages that survive a power cut, so no offset is ever
-  /// seen with two different messages.
+  /// Reads a page of a stream. The page contains only messages that would survive a power failure,
+  /// so readers never see two different messages at the same offset.
   void readStream(long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page);
 
   /// Like [#readStream], but takes turns with the reads of queues. The caller may use only the
-  /// messages that the stream had before this call, because later ones may not be synced yet.
+  /// messages that the stream had before this call, because later messages may not be synced yet.
   default void readStreamInTurn(
       long stream, long from, long bytesMax, Consumer<List<StreamBlock>> page) {
     readStream(stream, from, bytesMax, page);
@@ -72,8 +74,8 @@ public interface Lane {
     readStream(stream, from, bytesMax, page);
   }
 
-  /// Reads a page of a queue. On a single node, it includes everything that was submitted before.
-  /// In a cluster, earlier commands may still be on their way.
+  /// Reads a page of a session's queue. On a single node, the page reflects all commands that were
+  /// submitted earlier. In a cluster, earlier commands may still be in flight.
   void readQueue(
       String clientId,
       long fromSequence,
@@ -81,7 +83,7 @@ public interface Lane {
       long bytesMax,
       Consumer<List<QueueEntry>> page);
 
-  /// Reads a page of a shared queue. It includes everything that was submitted before.
+  /// Reads a page of a shared queue. The page reflects all commands that were submitted earlier.
   void readShared(
       SubscriptionFilter filter,
       long fromSequence,
@@ -89,26 +91,27 @@ public interface Lane {
       long bytesMax,
       Consumer<List<QueueEntry>> page);
 
-  /// Reads a page of the retained messages that match a filter. It includes everything that any
-  /// lane has flushed before.
+  /// Reads a page of the retained messages that match a filter. The page reflects all commands that
+  /// any lane has flushed earlier.
   void readRetained(String filter, @Nullable String after, int limit, Consumer<RetainedPage> page);
 
-  /// The same for several filters, see [io.relais.storage.State#readRetained(List, int)].
+  /// Reads pages of retained messages for several filters, see
+  /// [io.relais.storage.State#readRetained(List, int)].
   default void readRetained(
       List<RetainedQuery> queries, int limit, Consumer<List<RetainedPage>> pages) {
     RetainedQuery first = queries.getFirst();
     readRetained(first.filter(), first.after(), limit, page -> pages.accept(List.of(page)));
   }
 
-  /// Lets the next reads wait until this node has applied everything that any node has
-  /// acknowledged. In a cluster, this costs an entry in the log, and so needs a majority.
+  /// Makes subsequent reads wait until this node has applied everything that any node has
+  /// acknowledged. In a cluster, this costs a log entry, and so requires a majority.
   void catchUp();
 
-  /// Runs a function on the applier's thread. It sees everything that any lane has flushed before.
-  /// It must be quick, because the applier waits for it.
+  /// Runs a query on the applier's thread. The query sees the effects of all commands that any lane
+  /// has flushed earlier. It must be fast, because it blocks the applier.
   <T> void look(Function<KeptState, T> query, Consumer<T> onResult);
 
-  /// Like [#look], but in a cluster it does not wait for commands that are on their way. So it also
+  /// Like [#look], but in a cluster it does not wait for commands that are in flight, so it also
   /// works without a majority.
   <T> void lookNow(Function<KeptState, T> query, Consumer<T> onResult);
 

@@ -17,50 +17,52 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 
-/// The disk, the log and the threads of a [ClusterMember]. [ClusterNode] provides real ones, and
-/// the simulation provides models.
+/// The disk, the log and the threads of a [ClusterMember]. [ClusterNode] provides the real
+/// implementation, and the simulation provides a model.
 ///
 /// Owner: the thread that starts the node, unless a method says otherwise.
 interface Machine {
-  /// Starts to answer the other nodes, and to check on them.
+  /// Starts responding to the other nodes and monitoring them.
   PeerView connect(Peers.Duties duties, ClusterAddresses addresses) throws IOException;
 
-  /// Any thread.
+  /// Whether the disk contains the store's tables. May be called from any thread.
   boolean hasTables();
 
-  /// Prepares the disk for a cluster that this node has found, or creates.
+  /// Prepares the disk for a cluster that this node has found or is creating.
   ///
-  /// @param hasData whether the disk has the data of a single node
+  /// @param hasData whether the disk has the data of a standalone node
   void prepare(Membership found, boolean hasData) throws IOException, InterruptedException;
 
-  /// See `NodeFiles.setDataAside`.
+  /// Moves this node's data aside before a repair, see `NodeFiles.setDataAside`.
   void setDataAside() throws IOException;
 
   boolean hasDataSetAside();
 
-  /// See `NodeFiles.deleteDataSetAside`.
+  /// Deletes the data that was set aside for a repair, see `NodeFiles.deleteDataSetAside`.
   void deleteDataSetAside(UUID cluster) throws IOException;
 
-  /// Opens the state, as far as this node has it without the others.
+  /// Opens the state from this node's local data, which may be behind the other nodes.
   EntryApplier openData(Membership membership) throws IOException, InterruptedException;
 
-  /// See `NodeFiles.useDownloaded`. [#openData] includes this step.
+  /// Empties the log if a checkpoint from another node replaces its entries, see
+  /// `NodeFiles.useDownloaded`. [#openData] includes this step.
   void useDownloadedCheckpoint() throws IOException;
 
-  /// Stores `Milestones.termStarts` for the next [#openData]. Any one thread.
+  /// Stores `Milestones.termStarts` for the next [#openData]. May be called from any thread, but
+  /// from only one.
   void storeTerms(List<Milestone> starts);
 
   CheckpointStorage checkpoints();
 
   ReplicatedLog openLog(Membership membership, ReplicatedLog.Replica replica);
 
-  /// Runs tasks that may block, one after another.
+  /// Creates a single-threaded executor for tasks that may block.
   ExecutorService newThread(String name);
 
-  /// Runs a request to other nodes. Any thread.
+  /// Runs a request to other nodes in the background. May be called from any thread.
   CompletableFuture<Boolean> inBackground(BooleanSupplier request);
 
-  /// Any thread.
+  /// Blocks the calling thread for the given time. May be called from any thread.
   void pause(long nanos);
 
   /// How long `Startup.Node.catchUp` may block while it waits for an entry.

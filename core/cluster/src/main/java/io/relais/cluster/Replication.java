@@ -3,9 +3,9 @@ package io.relais.cluster;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Measures how well the log of a cluster works for this node.
+/// Metrics about the cluster's log replication, as seen from this node.
 ///
-/// Owner: the applier. Any thread may read it.
+/// Owner: the applier. Any thread may read the metrics.
 public final class Replication {
   private final TimeCounts times = new TimeCounts();
   private final AtomicLong entries = new AtomicLong();
@@ -28,7 +28,7 @@ public final class Replication {
     leader = newLeader;
   }
 
-  /// The times from sending an entry to applying it.
+  /// Returns the distribution of the times from sending an entry to applying it.
   public TimeCounts times() {
     return times;
   }
@@ -38,7 +38,8 @@ public final class Replication {
     return entries.get();
   }
 
-  /// Their total time.
+  /// Returns the total time that the entries counted in [#entries] took from sending to applying,
+  /// in nanoseconds.
   public long nanos() {
     return nanos.get();
   }

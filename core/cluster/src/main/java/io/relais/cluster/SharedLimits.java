@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings the limits of the store, which are the same on all nodes, in line with their
-/// configurations. A limit changes when all members run and want the same value. So a single file
-/// that is wrong changes nothing.
+/// Keeps the store's limits, which are the same on all nodes, in line with the nodes'
+/// configurations. A limit changes only when all members are running and have the same value
+/// configured, so a mistake in a single configuration file changes nothing.
 ///
 /// Owner: any thread. Only one thread calls [#step].
 final class SharedLimits {
@@ -34,7 +34,7 @@ final class SharedLimits {
   private final Lane lane;
   private final BooleanSupplier leads;
   private final LongConsumer pause;
-  private volatile boolean mayChange; // the node has begun, and no change is in flight
+  private volatile boolean mayChange; // `begin` has finished, and no change is in flight
   private volatile @Nullable StoreLimits wanted;
 
   SharedLimits(
@@ -54,7 +54,7 @@ final class SharedLimits {
     this.leads = leads;
   }
 
-  /// What the configuration of this node says; null: it is not known yet.
+  /// Returns the limits in this node's configuration, or null if they are not known yet.
   @Nullable StoreLimits wanted() {
     return wanted;
   }
@@ -63,9 +63,10 @@ final class SharedLimits {
     wanted = limits;
   }
 
-  /// Called before this node has clients. If the others start too, it waits for what they want.
+  /// Determines the initial limits. Called before this node has clients. If the other nodes are
+  /// also starting, waits for them to report their configured limits.
   ///
-  /// @return the limits that should hold now
+  /// @return the limits that should apply now
   StoreLimits begin(StoreLimits localLimits) {
     want(localLimits);
     StoreLimits first = state.hasLimits() ? state.limits() : localLimits;
@@ -103,12 +104,13 @@ final class SharedLimits {
     return state.limits().withAgreed(all);
   }
 
-  /// Call this from time to time. On the leader, it stores the limits that all nodes want.
+  /// On the leader, stores the limits that all nodes have configured. Call this periodically.
   void step() {
     if (!mayChange || !leads.getAsBoolean() || agreed(peers.present()).equals(state.limits())) {
       return;
     }
-    // Asks again, because older answers would undo what the API has just set.
+    // Query the nodes again, because their cached responses could undo a change that was just made
+    // through the API.
     StoreLimits limits = agreed(peers.presentNow());
     if (!limits.equals(state.limits())) {
       mayChange = false;

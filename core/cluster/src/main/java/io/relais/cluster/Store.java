@@ -41,15 +41,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Everything that survives a restart, as the broker sees it. The broker submits commands and asks
-/// questions. One thread, the applier, changes the state. An [Order] decides in which order it
-/// applies the commands.
+/// The broker's interface to all data that survives a restart. The broker submits commands and
+/// queries. A single thread, the applier, changes the state. An [Order] decides in which order the
+/// applier applies the commands.
 ///
-/// Owner: the caller that opened it, who must close it.
+/// Owner: the caller that opened the store, which must also close it.
 public final class Store implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Store.class);
 
-  /// Why a feature is refused, see [#isFinalized].
+  /// The reason that is given when a feature is refused because an upgrade is not finalized, see
+  /// [#isFinalized].
   public static final String NOT_FINALIZED = Order.NOT_FINALIZED;
 
   /// The default of `mqtt.sync-interval`.
@@ -120,11 +121,11 @@ public final class Store implements AutoCloseable {
                 });
   }
 
-  /// Opens the store of a single node. It restores the state, and releases the sessions that had a
-  /// connection when the node last stopped. Commands wait until [#start].
+  /// Opens the store of a single node. Restores the state, and releases the sessions that had a
+  /// connection when the node last stopped. Commands wait until [#start] is called.
   ///
-  /// @param tables are closed with the store
-  /// @param reserveBytes how much of the disk must stay free. If less is free, messages are refused
+  /// @param tables the tables, which are closed with the store
+  /// @param reserveBytes how much disk space must stay free. If less is free, messages are refused
   /// @param failed called if the applier has failed. The node must then stop
   /// @throws StoreException if the tables cannot be read or written
   public static Store ofSingleNode(
@@ -143,11 +144,11 @@ public final class Store implements AutoCloseable {
         failed);
   }
 
-  /// Opens the store of an embedded node that brings its own log, as tests do. It has neither
-  /// checkpoints nor peers. To start a node of a real cluster, call [ClusterNode#open]. Returns
-  /// when the node has caught up with the others, which needs a majority.
+  /// Opens the store of an embedded node that supplies its own log, as tests do. Such a store has
+  /// neither checkpoints nor peers. To start a node of a real cluster, call [ClusterNode#open].
+  /// Returns when the node has caught up with the other nodes, which requires a majority.
   ///
-  /// @param tables are closed with the store
+  /// @param tables the tables, which are closed with the store
   /// @param log opens the log
   /// @param failed called if the applier has failed. The node must then stop
   public static Store ofCluster(
@@ -170,10 +171,11 @@ public final class Store implements AutoCloseable {
         node, local, requests, order, log.bus(), null, null, new StoreHealth(), failed);
   }
 
-  /// Starts to apply commands.
+  /// Starts applying commands.
   ///
   /// @param limits the limits in the configuration
-  /// @param effects called by this method, and later on the applier's thread
+  /// @param effects receives the effects of commands, first during this call, and later on the
+  ///   applier's thread
   public void start(StoreLimits limits, Effects effects) {
     prepare(limits, effects);
     requests.arriveAt(applier);
@@ -183,19 +185,21 @@ public final class Store implements AutoCloseable {
     }
   }
 
-  /// [#start] without the thread, for a caller that takes the steps of the order itself.
+  /// Like [#start], but does not start the applier thread. For callers that run the steps of the
+  /// [Order] themselves.
   void prepare(StoreLimits limits, Effects effects) {
     own.effects.begin(effects);
     order.begin(control == null ? limits : control.limits().begin(limits));
   }
 
-  /// The limits that hold. In a cluster, the configuration of this node may have others. Any
-  /// thread.
+  /// Returns the limits that currently apply. In a cluster, they may differ from this node's
+  /// configuration. May be called from any thread.
   public StoreLimits limits() {
     return own.state.limits();
   }
 
-  /// Tells the other nodes of a cluster that the configuration of this one has changed. Any thread.
+  /// Announces to the other cluster nodes that this node's configured limits have changed. May be
+  /// called from any thread.
   public void wantLimits(StoreLimits limits) {
     if (control != null) {
       control.limits().want(limits);
@@ -204,75 +208,80 @@ public final class Store implements AutoCloseable {
 
   /// Creates the lane of a loop.
   ///
-  /// @param loop runs the answers
+  /// @param loop the executor that runs the callbacks for outcomes and read results
   public Lane lane(Executor loop) {
     return requests.lane(loop);
   }
 
-  /// Whether the store has a session or a will for this client ID. Any thread.
+  /// Whether the store has a session or a will for this client ID. May be called from any thread.
   public boolean hasSession(String clientId) {
     return own.state.hasSession(clientId);
   }
 
-  /// Whether the client has a session that outlives its connection. Any thread.
+  /// Whether the client has a session that outlives its connection. May be called from any thread.
   public boolean isPersistent(String clientId) {
     return own.state.isPersistent(clientId);
   }
 
-  /// The node that has claimed the session of a client; null: none. Any thread.
+  /// Returns the node that has claimed a client's session, or null if no node has. May be called
+  /// from any thread.
   public @Nullable String ownerOf(String clientId) {
     return own.state.ownerOf(clientId);
   }
 
-  /// The subscriptions of persistent sessions. Any thread.
+  /// Returns the subscriptions of persistent sessions. May be called from any thread.
   public DurableSubscriptions durable() {
     return own.state.durable();
   }
 
-  /// Whether data is synced to the disk of this node before an outcome is returned. Any thread.
+  /// Whether data is synced to this node's disk before an outcome is returned. May be called from
+  /// any thread.
   public boolean isDurable() {
     return durable;
   }
 
-  /// How long a command has been waiting for a majority of the cluster. 0 if none waits, and on a
-  /// single node. Any thread.
+  /// Returns how long a command has been waiting for a majority of the cluster. Returns 0 if no
+  /// command is waiting, and always on a single node. May be called from any thread.
   public long silentMillis() {
     return order.silentMillis();
   }
 
-  /// Whether this node is part of a cluster. Any thread.
+  /// Whether this node is part of a cluster. May be called from any thread.
   public boolean isShared() {
     return order.isShared();
   }
 
   /// Whether data is synced to the disks of several machines before an outcome is returned. In a
-  /// cluster with an external log, that depends on its server. Any thread.
+  /// cluster with an external log, this depends on the log server. May be called from any thread.
   public boolean isReplicated() {
     return order.isReplicated();
   }
 
-  /// The cluster, as this node sees it. Null on a single node. Any thread.
+  /// Returns the cluster as this node sees it, or null on a single node. May be called from any
+  /// thread.
   public @Nullable ClusterView cluster() {
     return order.cluster();
   }
 
-  /// Whether this node does what only one node of a cluster does. Any thread.
+  /// Whether this node is the leader or a single node, and so performs the work that only one node
+  /// of a cluster may do. May be called from any thread.
   public boolean leads() {
     ClusterView cluster = cluster();
     return cluster == null || node.equals(cluster.leader());
   }
 
-  /// Whether commands can be applied now. In a cluster, this needs a majority of the nodes, or the
-  /// server of an external log. Any thread.
+  /// Whether commands can be applied now. In a cluster, this requires a majority of the nodes, or
+  /// the server of an external log. May be called from any thread.
   public boolean hasQuorum() {
     ClusterView cluster = cluster();
     return cluster == null || cluster.hasQuorum();
   }
 
-  /// Asks another node about itself. Any thread that may wait for a second.
+  /// Requests another node's description of itself. May be called from any thread, but may block
+  /// for a second.
   ///
-  /// @return empty if the node has not joined the cluster yet
-  /// @throws IOException if it does not answer
+  /// @return the description, or an empty string if the node has not joined the cluster yet
+  /// @throws IOException if the node does not respond
   public String about(String other) throws IOException {
     if (peers == null) {
       throw new IOException("There is no connection to other nodes");
@@ -280,41 +289,44 @@ public final class Store implements AutoCloseable {
     return peers.about(other);
   }
 
-  /// Sets the answer to [#about] for the other nodes.
+  /// Sets the supplier of the description that other nodes get when they call [#about] for this
+  /// node.
   public void tellAbout(Supplier<String> about) {
     if (peers != null) {
       peers.tellAbout(about);
     }
   }
 
-  /// Copies files between the nodes. Null on a single node, and on a node that brings its own log.
+  /// Returns the service that copies files between the nodes, or null on a single node and on a
+  /// node that supplies its own log.
   public @Nullable Transfers transfers() {
     return peers == null ? null : peers.transfers();
   }
 
-  /// Changes the cluster. Null on a single node, and on a node that brings its own log.
+  /// Returns the operations that change the cluster, or null on a single node and on a node that
+  /// supplies its own log.
   public @Nullable ClusterControl control() {
     return control;
   }
 
-  /// Whether the features of this version are switched on. After an upgrade of a cluster, an
-  /// operator does that. Any thread.
+  /// Whether the features of this version are enabled. After a cluster upgrade, an operator must
+  /// enable them by finalizing the upgrade. May be called from any thread.
   public boolean isFinalized() {
     return format() == ClusterFormats.OWN.newest();
   }
 
-  /// The cluster format whose features are switched on. Any thread.
+  /// Returns the cluster format whose features are enabled. May be called from any thread.
   public int format() {
     return control == null ? ClusterFormats.OWN.newest() : control.format();
   }
 
-  /// Whether a load balancer should give this node clients. Any thread.
+  /// Whether a load balancer should send clients to this node. May be called from any thread.
   public boolean takesClients() {
     ClusterView cluster = cluster();
     return !isDraining() && (cluster == null || !(cluster.isCutOff() || cluster.isBehind()));
   }
 
-  /// Whether this node sends its clients to the other nodes. Any thread.
+  /// Whether this node sends its clients to the other nodes. May be called from any thread.
   public boolean isDraining() {
     return control != null && control.isDraining();
   }
@@ -324,22 +336,24 @@ public final class Store implements AutoCloseable {
     return bus;
   }
 
-  /// Any thread.
+  /// May be called from any thread.
   public Users users() {
     return own.state.users();
   }
 
-  /// What the API stores, for example accounts and bans. Any thread.
+  /// Returns the documents that the API stores, for example accounts and bans. May be called from
+  /// any thread.
   public Documents documents() {
     return own.state.documents();
   }
 
-  /// The [Generation] of this installation. Any thread.
+  /// Returns the [Generation] of this installation. May be called from any thread.
   public int generation() {
     return Generation.of(documents());
   }
 
-  /// Whether it has no documents besides the members of its cluster and its generation. Any thread.
+  /// Whether the store has no documents other than the cluster's members and the generation. May be
+  /// called from any thread.
   ///
   /// @deprecated use [#generation] to recognize a new installation
   @Deprecated
@@ -348,23 +362,23 @@ public final class Store implements AutoCloseable {
         .containsAll(documents().collections());
   }
 
-  /// The client IDs for which the store has a session or a will, in no particular order. Any
-  /// thread.
+  /// Returns the client IDs for which the store has a session or a will, in no particular order.
+  /// May be called from any thread.
   public Set<String> clientIds() {
     return own.state.clientIds();
   }
 
-  /// Any thread.
+  /// May be called from any thread.
   public Streams streams() {
     return own.state.streams();
   }
 
-  /// Any thread.
+  /// May be called from any thread.
   public Births births() {
     return own.state.births();
   }
 
-  /// The streams that clients can replay. Any thread.
+  /// Returns the streams that clients can replay. May be called from any thread.
   public Streams replayStreams() {
     return own.state.replayStreams();
   }
@@ -374,38 +388,39 @@ public final class Store implements AutoCloseable {
   }
 
   /// Sets how long a single node can leave writes unsynced if no client is waiting for them. This
-  /// has no effect in a cluster. Any thread.
+  /// has no effect in a cluster. May be called from any thread.
   public void setSyncInterval(Duration interval) {
     own.syncSchedule.setInterval(interval);
   }
 
-  /// How long a message in a stream can wait for its sync. Zero if the wait is too short to matter,
-  /// as in a cluster. Any thread.
+  /// Returns how long a message in a stream may have to wait for its sync, or zero if the wait is
+  /// too short to matter, as in a cluster. May be called from any thread.
   public Duration syncDelay() {
     Duration interval = own.syncSchedule.interval();
     return isShared() || interval.compareTo(SyncSchedule.SHORTEST) <= 0 ? Duration.ZERO : interval;
   }
 
-  /// Any thread.
+  /// May be called from any thread.
   public SyncTimes syncs() {
     return own.syncs;
   }
 
-  /// Any thread.
+  /// May be called from any thread.
   public Replication replication() {
     return own.replication;
   }
 
-  /// Keeps the earlier contents of documents out of a later [#checkpoint]. Any thread.
+  /// Purges the old versions of documents, so that a later [#checkpoint] does not contain them. May
+  /// be called from any thread.
   public void purgeDocuments() {
     Documents.purge(own.tables);
   }
 
-  /// Copies the store while it is in use, and verifies the copy. Any thread. This takes as long as
-  /// the disk needs to read the whole store.
+  /// Copies the store while it is in use, and verifies the copy. May be called from any thread, and
+  /// blocks for as long as it takes to read the whole store from disk.
   ///
-  /// @param into a folder that does not exist yet, on the same disk
-  /// @throws StoreException also if the store is damaged
+  /// @param into a folder that does not exist yet, on the same disk as the store
+  /// @throws StoreException if the copy fails, or if the store is damaged
   public void checkpoint(Path into) {
     try {
       own.tables.checkpoint(into);
@@ -422,49 +437,55 @@ public final class Store implements AutoCloseable {
     try {
       own.tables.verifyCheckpoint(copy);
     } catch (StoreException e) {
-      own.tables.verify(); // its error names the original file, which the operator can find
+      // if this throws, the error names the original file, which the operator can find
+      own.tables.verify();
       throw e;
     }
   }
 
-  /// Any thread.
+  /// May be called from any thread.
   public StoreHealth health() {
     return health;
   }
 
-  /// What is wrong with the members of the cluster, including this node. Empty on a single node.
-  /// Any thread.
+  /// Returns the problems of the cluster's members, including this node. The list is empty on a
+  /// single node. May be called from any thread.
   public List<NodeProblem> nodeProblems() {
     return control == null ? List.of() : control.problems();
   }
 
-  /// Whether a lane has flushed a message that this node has not applied yet. Any thread.
+  /// Whether a lane has flushed a message that this node has not applied yet. May be called from
+  /// any thread.
   public boolean hasWaitingMessages() {
     return requests.hasWaitingMessages();
   }
 
-  /// Whether messages are refused because the disk is nearly full. Any thread.
+  /// Whether messages are refused because the disk is nearly full. May be called from any thread.
   public boolean isDiskFull() {
     return order.isDiskFull();
   }
 
-  /// Whether that is only because of another node. Any thread.
+  /// Whether messages are refused only because another node's disk is nearly full. May be called
+  /// from any thread.
   public boolean isDiskFullElsewhere() {
     return order.isDiskFull() && !order.space().isFull();
   }
 
-  /// How much more the disk of this node can take before messages are refused. Any thread.
+  /// Returns how many more bytes this node's disk can take before messages are refused. May be
+  /// called from any thread.
   public long spareBytes() {
     return order.space().spareBytes();
   }
 
-  /// The clock for all expiries, in milliseconds. It starts with the system time, but does not
-  /// change if the system clock is set, so convert it with [#calendar] for users. Any thread.
+  /// Returns the log time in milliseconds, which is the clock for all expiry times. It starts at
+  /// the system time, but does not jump when the system clock is set, so convert it with
+  /// [#calendar] before showing it to users. May be called from any thread.
   public long logTimeMillis() {
     return own.logTimeMillis();
   }
 
-  /// Converts between log time and the times that users see and enter. Any thread.
+  /// Returns the converter between log time and the times that users see and enter. May be called
+  /// from any thread.
   public CalendarTime calendar() {
     return calendar;
   }

@@ -9,7 +9,7 @@ public final class SyncTimes {
   private final Clock clock;
   private volatile long count;
   private volatile long nanos;
-  private volatile long sinceNanos; // of the one under way
+  private volatile long sinceNanos; // start of the current sync
   private volatile boolean underWay;
   private final TimeCounts counts = new TimeCounts();
 
@@ -36,17 +36,17 @@ public final class SyncTimes {
     return count;
   }
 
-  /// Their total time.
+  /// The total duration of all syncs.
   public long nanos() {
     return nanos;
   }
 
-  /// How many syncs took how long.
+  /// A histogram of the sync durations.
   public TimeCounts counts() {
     return counts;
   }
 
-  /// How long the current sync has taken so far; 0: there is none.
+  /// Returns how long the current sync has taken so far, or 0 if no sync is in progress.
   public long underWayNanos() {
     return underWay ? Math.max(0, clock.nanos() - sinceNanos) : 0;
   }

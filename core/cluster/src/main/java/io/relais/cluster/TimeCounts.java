@@ -4,24 +4,23 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// Counts how long something takes. Instead of single times, it counts ranges of times. Each range
-/// is about an eighth of a power of two, starting at a microsecond. So percentiles need little
-/// memory.
+/// A histogram of durations, which provides percentiles with little memory. The smallest buckets
+/// are one microsecond wide. Above those, each power of two is divided into eight buckets.
 ///
-/// Owner: one thread writes, any thread may read. Limits: [#COUNTS] counters. The last one includes
-/// everything from 19 hours on.
+/// Owner: one thread writes, any thread may read. Limits: [#COUNTS] counters. The last counter
+/// includes all durations of 19 hours or more.
 public final class TimeCounts {
   private static final int PARTS_BITS = 3;
   private static final int PARTS = 1 << PARTS_BITS;
   private static final int DOUBLINGS_MAX = 35;
 
-  /// The number of ranges.
+  /// The number of buckets.
   public static final int COUNTS = (DOUBLINGS_MAX - PARTS_BITS + 2) * PARTS;
 
   private final AtomicLongArray counts = new AtomicLongArray(COUNTS);
   private final AtomicLong sumNanos = new AtomicLong();
 
-  /// Called by the thread that writes.
+  /// Records a duration. Must be called by the writing thread.
   public void add(long nanos) {
     int bucket = place(nanos / 1_000);
     counts.setRelease(bucket, counts.getPlain(bucket) + 1);
@@ -32,7 +31,9 @@ public final class TimeCounts {
     return sumNanos.getAcquire();
   }
 
-  /// @param micros a power of two
+  /// Returns how many of the counted durations are shorter than `micros`.
+  ///
+  /// @param micros the limit in microseconds, which must be a power of two
   public static long countBelow(long[] counts, long micros) {
     return Arrays.stream(counts, 0, place(micros)).sum();
   }
@@ -56,7 +57,7 @@ public final class TimeCounts {
     }
   }
 
-  /// Returns a percentile in milliseconds; 0 if nothing was counted.
+  /// Returns a percentile in milliseconds, or 0 if nothing was counted.
   public static double millis(long[] counts, int percent) {
     long all = 0;
     for (long count : counts) {

@@ -41,8 +41,8 @@ class StoreTest {
     }
   }
 
-  /// Writes down what the applier did; fails like a broken disk when a message of the topic `fail`
-  /// is published.
+  /// Records the applier's effects. Fails like a broken disk when a message is published on the
+  /// topic `fail`.
   private static final class Noted implements Effects {
     final BlockingQueue<String> notes = new LinkedBlockingQueue<>();
 
@@ -246,7 +246,7 @@ class StoreTest {
         outcome -> outcomes.add(outcome.getClass().getSimpleName()));
     lane.flush();
     loop.runOne();
-    long epoch = 4; // after NodeUp, the generation and SetLimits
+    long epoch = 4; // follows the commands NodeUp, the generation and SetLimits
     var queue = new StoredSubscription(SubscriptionFilter.parse("q"), 1, false, false, 0, 0);
     effects.notes.clear();
 
@@ -271,7 +271,8 @@ class StoreTest {
   void what_is_due_happens_without_anything_being_submitted() throws Exception {
     delay("later", 50);
 
-    assertThat(effects.notes.poll(10, TimeUnit.SECONDS)).isEqualTo("flush"); // of the command
+    // caused by the Delay command
+    assertThat(effects.notes.poll(10, TimeUnit.SECONDS)).isEqualTo("flush");
     assertThat(effects.notes.poll(10, TimeUnit.SECONDS)).isEqualTo("published later");
   }
 

@@ -12,7 +12,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Builds what a healthy member of the cluster n1, n2, n3 says about itself, with changes.
+/// Builds a `Presence`. By default, it describes a healthy member of the cluster n1, n2, n3.
 public final class TestPresence {
   public static final UUID CLUSTER = new UUID(0, 1);
 

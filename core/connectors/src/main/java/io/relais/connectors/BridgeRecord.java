@@ -15,15 +15,15 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/// What the store remembers about the session of a bridge at the other broker.
+/// The stored data about a bridge's session on the remote broker.
 ///
-/// @param clientId applies if the configuration has none. It is random, because many installations
-///   may have the same configuration
-/// @param filters what the bridge has subscribed to there
+/// @param clientId the client ID to use if the configuration has none. It is random, because many
+///   installations may have the same configuration
+/// @param filters the topic filters to which the bridge has subscribed on the remote broker
 public record BridgeRecord(String clientId, List<String> filters) {
   public static final String COLLECTION = "bridges";
 
-  /// Creates the record if there is none.
+  /// Returns the record of a bridge, and creates it if it does not exist.
   public static BridgeRecord of(String name, Administration broker)
       throws IOException, InterruptedException {
     String stored = broker.store().documents().get(COLLECTION, name);
@@ -45,7 +45,7 @@ public record BridgeRecord(String clientId, List<String> filters) {
     }
   }
 
-  /// The session of a bridge on this broker; null: it has none.
+  /// Returns the session of a bridge on this broker, or null if it has none.
   public static @Nullable KeptSession session(String name, Administration broker)
       throws IOException, InterruptedException {
     String id = Broker.BRIDGE_PREFIX + name;

@@ -4,18 +4,18 @@ import io.relais.server.config.BridgeConfiguration;
 import java.io.IOException;
 import java.util.Locale;
 
-/// The settings of a bridge or a source. Implementations are values: if two are equal, a running
-/// one continues.
+/// The settings of a bridge or a source. Implementations are value objects: a running connector
+/// keeps running if its new settings equal the old ones.
 public interface Connector {
-  /// The keys of an entry in `bridges`.
+  /// The settings of an entry in `bridges`.
   interface Settings extends BridgeConfiguration {
     @Override
     Connector connector();
 
-    /// Signs in at the other server and leaves again. A running bridge does not notice it.
+    /// Logs in to the remote server and disconnects again, without affecting a running bridge.
     ///
-    /// @return what has answered
-    /// @throws IOException with a message for operators
+    /// @return a description of the server that responded
+    /// @throws IOException if the test fails. The message is meant for operators
     default String test() throws IOException, InterruptedException {
       throw new IOException("This kind of bridge cannot be tested");
     }
@@ -30,7 +30,7 @@ public interface Connector {
     }
   }
 
-  /// Bridges and sources have separate names.
+  /// Identifies a connector. Bridges and sources have separate namespaces.
   record Id(Kind kind, String name) {
     @Override
     public String toString() {
@@ -38,21 +38,21 @@ public interface Connector {
     }
   }
 
-  /// As in the configuration, like `kafka`.
+  /// Returns the type as written in the configuration, such as `kafka`.
   String type();
 
-  /// The other server, without secrets.
+  /// Returns the address of the remote server, without secrets.
   String address();
 
-  /// The server of a bridge. A source has only an [#address].
+  /// Returns the remote server of a bridge. A source has only an [#address].
   default Remote remote() {
     throw new UnsupportedOperationException("Only a bridge has this; use address()");
   }
 
-  /// Does what must be done before clients publish. It must not wait for the other server.
+  /// Performs any setup that is needed before clients publish. Must not wait for the remote server.
   default void prepare(ConnectorThread thread) throws IOException, InterruptedException {}
 
-  /// Called once for each thread. It must not wait or connect.
+  /// Creates the running connector. Called once per thread. Must not block or connect.
   Attempts open(ConnectorThread thread);
 
   /// Makes a single attempt.
@@ -60,12 +60,13 @@ public interface Connector {
     open(thread).run();
   }
 
-  /// A running connector. It can remember something from one attempt to the next.
+  /// A running connector, which can keep state from one connection attempt to the next.
   interface Attempts {
-    /// Connects, and moves messages as long as [ConnectorThread#isActive]. If it returns earlier,
-    /// it is called again at once.
+    /// Connects, and transfers messages while [ConnectorThread#isActive] is true. If this method
+    /// returns earlier, it is called again immediately.
     ///
-    /// @throws IOException with a message for operators. It is called again after a pause
+    /// @throws IOException if the attempt fails. The message is meant for operators. The method is
+    ///   called again after a pause
     void run() throws IOException, InterruptedException;
   }
 }

@@ -3,11 +3,13 @@ package io.relais.connectors;
 import io.relais.telemetry.LastError;
 import org.jspecify.annotations.Nullable;
 
-/// How a bridge or a source is doing. The numbers count messages since it started on this node.
+/// The status of a bridge or a source. The counters count messages since the connector started on
+/// this node.
 ///
-/// @param isOnDuty whether it runs on this node
-/// @param problem why messages do not flow now; null: they do, or it is starting
-/// @param rejection why the last message was rejected
+/// @param isOnDuty whether the connector runs on this node
+/// @param problem why messages are currently not flowing, or null if they are flowing or the
+///   connector is starting
+/// @param rejection why the last rejected message was rejected
 public record ConnectorStatus(
     Connector.Id id,
     String type,

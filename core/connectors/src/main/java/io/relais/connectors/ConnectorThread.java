@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs one bridge or source while this node leads, starts it again after failures, and counts for
-/// it.
+/// Runs one bridge or source while this node is the leader, restarts it after failures, and keeps
+/// its counters.
 ///
 /// Owner: its thread. Any thread may call the methods that are not private.
 public final class ConnectorThread {
@@ -28,7 +28,8 @@ public final class ConnectorThread {
   private static final Duration IDLE = Duration.ofMillis(100);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
-  /// A connection that ends sooner does not count as a success, so the pauses keep growing.
+  /// A connection that lasts less than this does not count as a success, so the backoff keeps
+  /// growing.
   private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final Connector.Id id;
@@ -67,7 +68,8 @@ public final class ConnectorThread {
     worker = Worker.platform(id.kind().word() + "-" + id.name(), this::step);
   }
 
-  /// Returns when the connector is prepared, unless the store takes long.
+  /// Starts the thread, and waits until the connector is prepared. Stops waiting if the store is
+  /// slow to respond.
   void start() throws InterruptedException {
     worker.start();
     if (isActive() && !prepared.await(10, TimeUnit.SECONDS)) {
@@ -121,7 +123,7 @@ public final class ConnectorThread {
     return connected && clock.nanos() - connectedNanos > STABLE_NANOS;
   }
 
-  // ---- for the connector
+  // ---- called by the connector
 
   public String name() {
     return id.name();
@@ -135,12 +137,12 @@ public final class ConnectorThread {
     return payloadBytesMax;
   }
 
-  /// Whether the connector should go on.
+  /// Whether the connector should keep running.
   public boolean isActive() {
     return !worker.isStopped() && broker.administration().store().leads();
   }
 
-  /// Why this node does not take a message; null: it does.
+  /// Returns the reason why this node does not accept a message, or null if it accepts the message.
   public @Nullable String problemWith(String topic, int payloadBytes) {
     int levelsMax = broker.settings().limits().topicLevels();
     if (payloadBytes > payloadBytesMax) {
@@ -163,7 +165,7 @@ public final class ConnectorThread {
     }
   }
 
-  /// Whether it was ever connected, since it started on this node.
+  /// Whether the connector has connected at least once since it started on this node.
   public boolean hasConnected() {
     return hasConnected;
   }
@@ -176,18 +178,18 @@ public final class ConnectorThread {
     sent.incrementAndGet();
   }
 
-  /// A message will never arrive.
+  /// Records a message that was rejected and will never be delivered.
   public void onRejected(String topic, byte[] payload, String reason) {
     failures.onRefused(topic, payload, Remote.oneLine(reason));
     count(1, reason);
   }
 
-  /// For a message whose content is unknown.
+  /// Records a rejected message whose content is unknown.
   public void onRejected(String reason) {
     onLost(1, reason);
   }
 
-  /// The same for messages that Relais could not read.
+  /// Records lost messages that Relais could not read.
   public void onLost(long messages, String reason) {
     failures.onLost(Remote.oneLine(reason));
     count(messages, reason);
@@ -212,7 +214,8 @@ public final class ConnectorThread {
     lastError = now;
   }
 
-  /// @param reason messages wait although there is a connection; null: they flow again
+  /// @param reason the reason why messages are delayed although the connector is connected, or null
+  ///   when they flow again
   public synchronized void onDelay(@Nullable String reason) {
     delays.see(reason);
     delay = reason;
@@ -221,7 +224,7 @@ public final class ConnectorThread {
     }
   }
 
-  // ---- for Connectors
+  // ---- called by Connectors
 
   boolean runs(@Nullable Connector other, int otherPayloadBytes) {
     return connector.equals(other) && payloadBytesMax == otherPayloadBytes;
@@ -242,8 +245,8 @@ public final class ConnectorThread {
         rejection);
   }
 
-  /// Lets the connector acknowledge what it has stored, so that a planned stop causes no
-  /// duplicates.
+  /// Requests a stop. A connected connector may first acknowledge the messages that it has stored,
+  /// so that a planned stop causes no duplicates.
   void stop() {
     worker.stop();
     if (!connected) {

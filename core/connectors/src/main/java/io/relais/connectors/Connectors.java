@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /// The bridges and sources of a node. In a cluster, they run on the leader.
 ///
-/// Owner: its lock for changes. Any thread may ask.
+/// Owner: its lock guards changes. Any thread may read.
 public final class Connectors implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Connectors.class);
 
@@ -36,7 +36,8 @@ public final class Connectors implements AutoCloseable {
     this.broker = broker;
   }
 
-  /// Those that have not changed continue undisturbed.
+  /// Starts and stops connectors to match the configuration. Connectors whose settings have not
+  /// changed keep running.
   public synchronized void change(Map<Connector.Id, Connector> desired, int payloadBytesMax) {
     if (closed) {
       return;
@@ -78,7 +79,8 @@ public final class Connectors implements AutoCloseable {
     }
   }
 
-  /// A node of a cluster that never had the bridge may just have an older file, so it deletes no
+  /// Deletes the session and the record of a bridge that is not configured. A cluster node that
+  /// never had the bridge may just have an older configuration file, so it does not delete the
   /// backlog.
   private void removeBridge(String name, boolean wasConfigured)
       throws IOException, InterruptedException {
@@ -112,18 +114,18 @@ public final class Connectors implements AutoCloseable {
     }
   }
 
-  /// @return null if there is no such connector
+  /// @return the connector's failures, or null if there is no such connector
   public @Nullable Failures failures(Connector.Id id) {
     ConnectorThread thread = running.get(id);
     return thread == null ? null : thread.failures();
   }
 
-  /// By kind and name.
+  /// Returns the status of all connectors, sorted by kind and name.
   public List<ConnectorStatus> all() {
     return running.values().stream().map(ConnectorThread::status).toList();
   }
 
-  /// The sessions that hold the backlogs of the bridges, by client ID.
+  /// Returns the sessions that hold the backlogs of the bridges, keyed by client ID.
   public CompletableFuture<Map<String, KeptSession>> sessions() {
     List<String> ids =
         running.keySet().stream()

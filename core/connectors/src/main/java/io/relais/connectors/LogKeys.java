@@ -5,7 +5,8 @@ import io.relais.spi.toolkit.ConnectionKeys;
 import io.relais.spi.toolkit.ServerAddress;
 import java.util.function.Function;
 
-/// How the keys for the server of a cluster's log differ from other [ConnectionKeys].
+/// The rules for the connection settings of a cluster's log server, where they differ from other
+/// [ConnectionKeys].
 public final class LogKeys {
   public static final String TIMEOUT =
       "How long a node waits for the server before reconnecting, 2 seconds to 5 minutes.";

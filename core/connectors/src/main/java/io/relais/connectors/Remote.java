@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Another server, and how Relais signs in to it.
+/// A remote server, and the credentials with which Relais logs in to it.
 ///
-/// @param tls applies if the URL asks for TLS
-/// @param timeout how long Relais waits for an answer
+/// @param tls the TLS settings, which apply if the URL specifies TLS
+/// @param timeout how long Relais waits for a response
 public record Remote(
     ServerUrl url, @Nullable String username, Secret password, ClientTls tls, Duration timeout) {
   private static final int REASON_CHARS_MAX = 300;
@@ -32,7 +32,7 @@ public record Remote(
     return Math.toIntExact(timeout.toMillis());
   }
 
-  /// The same servers, with the first one moved to the end.
+  /// Returns a copy in which the first address is moved to the end.
   public Remote rotated() {
     List<ServerUrl.Address> addresses = new ArrayList<>(url.addresses());
     Collections.rotate(addresses, -1);
@@ -40,12 +40,12 @@ public record Remote(
     return new Remote(other, username, password, tls, timeout);
   }
 
-  /// An error for operators, with the address and the innermost reason.
+  /// Returns an exception for operators, whose message has the address and the root cause.
   public IOException failure(Throwable cause) {
     return url.failure(cause);
   }
 
-  /// Makes a text from outside fit for a log.
+  /// Makes an untrusted string safe for logging, by truncating it and replacing control characters.
   public static String oneLine(String text) {
     return text.substring(0, Math.min(text.length(), REASON_CHARS_MAX))
         .replaceAll("[\\p{Cc}\\p{Cs}]", " ");

@@ -15,18 +15,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Where another server is, like `kafka://one:9092,two:9092` or `amqps://example.com/plant`.
+/// The location of a remote server, such as `kafka://one:9092,two:9092` or
+/// `amqps://example.com/plant`.
 ///
-/// @param scheme without the `s` that asks for TLS
-/// @param addresses servers that can take each other's place
-/// @param path without the first slash, and decoded
+/// @param scheme the scheme, without the trailing `s` that selects TLS
+/// @param addresses the addresses of interchangeable servers
+/// @param path the decoded path, without the leading slash
 public record ServerUrl(String scheme, boolean isTls, List<Address> addresses, String path)
     implements ServerAddress {
   private static final Pattern SHAPE = Pattern.compile("([a-z]+)://([^/?#@]+)(?:/([^?#@]*))?");
   private static final Pattern ADDRESS =
       Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:.]+])(?::(\\d{1,5}))?");
 
-  /// @param host an IPv6 address has brackets
+  /// @param host the host name or IP address. An IPv6 address includes its brackets
   public record Address(String host, int port) {
     @Override
     public String toString() {
@@ -34,8 +35,8 @@ public record ServerUrl(String scheme, boolean isTls, List<Address> addresses, S
     }
   }
 
-  /// @throws IllegalArgumentException with what is wrong. It does not repeat the text, which may
-  ///   contain a password
+  /// @throws IllegalArgumentException if the URL is invalid. The message says what is wrong, but
+  ///   does not quote the URL, which may contain a password
   public static ServerUrl parse(String text, String scheme, int port, int tlsPort) {
     if (text.contains("@")) {
       throw new IllegalArgumentException(

@@ -8,7 +8,8 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/// What the store remembers for a source. It is void at another address.
+/// The stored read position of a source. The position is ignored if the source's address has
+/// changed.
 ///
 /// Owner: one run of the source.
 public final class SourcePosition {
@@ -35,7 +36,8 @@ public final class SourcePosition {
     return position;
   }
 
-  /// Waits only for the position before, so that this one shares a sync with the next messages.
+  /// Saves a position. Waits only for the previous save, so that this one can share a sync with the
+  /// next messages.
   public void save(String next) throws IOException, InterruptedException {
     if (!next.equals(position)) {
       await();

@@ -11,17 +11,17 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Ends a write to a server that has stopped reading. A socket has a timeout only for reads. So the
-/// work runs on a virtual thread, where an interrupt closes a blocked socket.
+/// Aborts a write to a server that has stopped reading. Sockets have a timeout only for reads, so
+/// the work runs on a virtual thread, where an interrupt closes a blocked socket.
 ///
-/// Owner: the thread that calls [#run]. It waits until the work has ended.
+/// Owner: the thread that calls [#run], which waits until the work has finished.
 public final class Watchdog {
   public interface Work {
     /// @param onProgress must be called after each message
     void run(Runnable onProgress) throws IOException, InterruptedException;
   }
 
-  /// How often it looks for progress within the timeout.
+  /// The number of progress checks per timeout period.
   private static final int CHECKS = 10;
 
   private final Duration timeout;
@@ -31,7 +31,8 @@ public final class Watchdog {
     this.timeout = timeout;
   }
 
-  /// The work gets twice the timeout for each message: once to send it, and once for the answer.
+  /// Runs the work, and allows twice the timeout for each message: once for sending it, and once
+  /// for the response.
   public static void run(Remote remote, Work work) throws IOException, InterruptedException {
     var watchdog = new Watchdog(remote.timeout().multipliedBy(2));
     try (var thread =

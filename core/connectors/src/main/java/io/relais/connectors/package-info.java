@@ -1,4 +1,4 @@
-/// What all connections to other servers share.
+/// Code that all connections to other servers share.
 @NullMarked
 package io.relais.connectors;
 

@@ -5,7 +5,7 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Splits a text into rows (RFC 4180). A quoted field may contain line breaks.
+/// Splits a CSV string into rows (RFC 4180). A quoted field may contain line breaks.
 ///
 /// Owner: the thread that reads.
 public final class CsvReader {
@@ -37,7 +37,7 @@ public final class CsvReader {
     return quoted.get(cell);
   }
 
-  /// @return null at the end
+  /// @return the cells of the next row, or null at the end of the input
   public @Nullable List<String> next() {
     if (at >= text.length()) {
       return null;

@@ -9,10 +9,10 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 import java.util.zip.ZipException;
 
-/// Decompresses gzip with any number of members (RFC 1952). Damaged input causes a [ZipException],
-/// and truncated input an [EOFException].
+/// Decompresses gzip data with any number of members (RFC 1952). Damaged input causes a
+/// [ZipException], and truncated input an [EOFException].
 ///
-/// The JDK's `GZIPInputStream` takes a damaged header after the first member for the end of the
+/// The JDK's `GZIPInputStream` mistakes a damaged header after the first member for the end of the
 /// input, which loses data without an error. It also overflows the stack on many empty members.
 ///
 /// Owner: one thread.
@@ -30,7 +30,7 @@ public final class GzipInput extends InputStream {
   private boolean hasMembers;
   private boolean isInMember;
 
-  /// @param source is closed with this stream
+  /// @param source the compressed input, which is closed when this stream is closed
   public GzipInput(InputStream source) {
     this.source = source;
   }
@@ -61,7 +61,7 @@ public final class GzipInput extends InputStream {
   }
 
   private int inflate(byte[] into, int offset, int length) throws IOException {
-    requireInput(); // the trailer follows in any case
+    requireInput(); // more input must exist, because the trailer is still to come
     inflater.setInput(input);
     try {
       return inflater.inflate(into, offset, length);
@@ -128,7 +128,7 @@ public final class GzipInput extends InputStream {
     }
   }
 
-  /// The least significant byte comes first.
+  /// Reads a little-endian number.
   private long readNumber(int bytes) throws IOException {
     long number = 0;
     for (int i = 0; i < bytes; i++) {
@@ -144,6 +144,8 @@ public final class GzipInput extends InputStream {
     }
   }
 
+  /// Refills the input buffer if it is empty.
+  ///
   /// @return false at the end of the source
   private boolean fill() throws IOException {
     if (!input.hasRemaining()) {

@@ -20,7 +20,7 @@ public final class SavedText {
   private static final char BYTE_ORDER_MARK = '\uFEFF';
   private static final char UNKNOWN = '\uFFFD';
 
-  /// The message continues a sentence that begins with the file.
+  /// Thrown if a file is not valid text. The message is worded to follow the file name.
   public static final class UndecodableTextException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -31,7 +31,7 @@ public final class SavedText {
 
   private SavedText() {}
 
-  /// Bytes of another encoding become U+FFFD.
+  /// Decodes the bytes, and replaces invalid ones with U+FFFD.
   public static String lenient(byte[] bytes) {
     String text = new String(bytes, charset(bytes));
     return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? text.substring(1) : text;
@@ -41,13 +41,13 @@ public final class SavedText {
     return checked(bytes, unused -> false);
   }
 
-  /// Tolerates bytes of another encoding in comments, which begin with `#`.
+  /// Like [#strict], but tolerates invalid bytes in comments, which begin with `#`.
   public static String withComments(byte[] bytes) throws UndecodableTextException {
     return checked(
         bytes, before -> before.startsWith("#") || before.contains(" #") || before.contains("\t#"));
   }
 
-  /// @param isHarmless gets the part of a line before its first wrong byte
+  /// @param isHarmless tests the part of a line that precedes its first invalid byte
   private static String checked(byte[] bytes, Predicate<String> isHarmless)
       throws UndecodableTextException {
     String text = lenient(bytes);
@@ -74,7 +74,8 @@ public final class SavedText {
     }
   }
 
-  /// Without a mark, UTF-16 shows in the first character: all of our formats begin with ASCII.
+  /// Detects the encoding. Without a byte order mark, UTF-16 is recognized by the first character,
+  /// because all supported file formats begin with an ASCII character.
   public static Charset charset(byte[] bytes) {
     if (bytes.length < 2) {
       return UTF_8;
@@ -87,7 +88,7 @@ public final class SavedText {
     return first == 0xFE && second == 0xFF || first == 0 && second != 0 ? UTF_16BE : UTF_8;
   }
 
-  /// The text of a file with one secret, without the end of its line.
+  /// Reads a file that contains a single secret, and strips trailing line breaks.
   public static String secretIn(Path file) throws IOException {
     int bytesMax = 64 * 1024;
     try (InputStream in = Files.newInputStream(file)) {

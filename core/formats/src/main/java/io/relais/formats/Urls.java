@@ -9,31 +9,31 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The parts of a URL, also if its host has a name that [URI] does not accept, like Docker's
-/// `mqtt_broker`. For such a name, the JDK knows neither host nor port.
+/// Extracts the parts of a URL, even if [URI] does not accept its host name, such as Docker's
+/// `mqtt_broker`. For such a name, the JDK reports neither the host nor the port.
 public final class Urls {
   private static final Pattern AUTHORITY =
       Pattern.compile("(?:(?<user>.*)@)?(?<host>[\\w.-]+)(?::(?<port>\\d{1,5}))?");
 
   private Urls() {}
 
-  /// @return null if there is none. An IPv6 address has brackets
+  /// @return the host, or null if there is none. An IPv6 address includes its brackets
   public static @Nullable String host(URI url) {
     return url.getHost() != null ? url.getHost() : part(url, "host");
   }
 
-  /// @return -1 if there is none
+  /// @return the port, or -1 if there is none
   public static int port(URI url) {
     String port = url.getHost() == null ? part(url, "port") : null;
     return port == null ? url.getPort() : Integer.parseInt(port);
   }
 
-  /// User name and password, decoded.
+  /// Returns the decoded user name and password, or null if the URL has none.
   public static @Nullable String userInfo(URI url) {
     return url.getHost() != null ? url.getUserInfo() : part(url, "user");
   }
 
-  /// `HOST` or `HOST:PORT`.
+  /// Returns `HOST` or `HOST:PORT`.
   public static String hostAndPort(URI url) {
     return host(url) + (port(url) < 0 ? "" : ":" + port(url));
   }
@@ -43,15 +43,16 @@ public final class Urls {
     return parts.matches() ? parts.group(name) : null;
   }
 
-  /// Why [#forHttpClient] cannot help, as the end of a sentence, or null.
+  /// Returns the reason why [#forHttpClient] cannot make an HTTPS URL usable, or null if there is
+  /// no problem. The reason is worded as the end of a sentence.
   public static @Nullable String problemWithHttps(URI url) {
     return url.getHost() == null && "https".equals(url.getScheme())
         ? "has a host name that Java does not accept for https; use a name without _, or the address"
         : null;
   }
 
-  /// A URL that the JDK's HTTP client accepts. If it would refuse the name, the URL has the address
-  /// instead. Then this waits for DNS.
+  /// Returns a URL that the JDK's HTTP client accepts. If the client would reject the host name,
+  /// the name is replaced by its IP address, which blocks on a DNS lookup.
   public static URI forHttpClient(URI url) throws UnknownHostException {
     if (url.getHost() != null) {
       return url;

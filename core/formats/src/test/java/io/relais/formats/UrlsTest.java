@@ -28,7 +28,8 @@ class UrlsTest {
   @Test
   void a_host_that_the_http_client_refuses_is_replaced_by_its_address()
       throws UnknownHostException {
-    // Such a short address needs no DNS, and is no host for the JDK either.
+    // The short form 127.1 resolves without DNS, and the JDK does not accept it as the host of a
+    // URI.
     assertThat(Urls.forHttpClient(URI.create("http://127.1:8086/a%20b?c=d")))
         .hasToString("http://127.0.0.1:8086/a%20b?c=d");
     assertThat(Urls.problemWithHttps(URI.create("https://influx_db"))).contains("without _");

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 /// Serves the dashboard and the REST API of a node. A plugin provides it.
 public interface AdminListener extends AutoCloseable {
   interface Launcher {
-    /// Called before the MQTT listeners open.
+    /// Opens the listener. Called before the MQTT listeners open.
     ///
-    /// @throws IOException with the address and the problem
+    /// @throws IOException with a message that names the address and the problem
     AdminListener open(Node node) throws IOException;
   }
 
@@ -20,7 +20,7 @@ public interface AdminListener extends AutoCloseable {
   /// contain a password, so do not log it. Null if somebody has signed in before.
   @Nullable String firstSignIn();
 
-  /// Whether new clients should come to this node, as `/health/ready` tells it.
+  /// Whether the node is ready for new clients, as reported by `/health/ready`.
   boolean isReady();
 
   @Override

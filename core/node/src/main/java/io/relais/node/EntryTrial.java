@@ -13,15 +13,16 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 
-/// Tries an entry of the configuration that is not saved. What runs on the node does not notice it.
+/// Tests a configuration entry that has not been saved, without affecting anything that runs on the
+/// node.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread that may block.
 public record EntryTrial(Node node) {
   public static final String VALID = "The settings are valid";
 
-  /// @param entry the record of its keys
-  /// @return what works
-  /// @throws IOException with what does not
+  /// @param entry the settings record of the entry
+  /// @return a description of what works
+  /// @throws IOException with a description of what does not work
   public String run(Object entry) throws IOException, InterruptedException {
     for (EntryTester feature : node.features().all(EntryTester.class)) {
       String result = feature.test(entry);
@@ -29,7 +30,7 @@ public record EntryTrial(Node node) {
         return result;
       }
     }
-    // Queues and streams need nothing outside the node.
+    // Queues and streams depend on nothing outside the node, so there is nothing to test.
     return entry instanceof ListenerConfiguration listener ? listener(listener) : VALID;
   }
 
@@ -53,7 +54,8 @@ public record EntryTrial(Node node) {
     return "The node may write to " + directory;
   }
 
-  /// The socket never listens, so nobody can connect to it.
+  /// Tests whether the port can be bound. The test socket never listens, so nobody can connect to
+  /// it.
   private String port(HostPort address) throws IOException {
     ServingListener currentListener =
         node.serving().stream()

@@ -20,7 +20,8 @@ final class FeatureFactories {
 
   private FeatureFactories() {}
 
-  /// In the order of their names, so that the class path does not matter.
+  /// Returns the factories sorted by class name, so that the order of the class path does not
+  /// matter.
   static List<FeatureFactory<?>> onClassPath() {
     Map<String, FeatureFactory<?>> found = new TreeMap<>();
     for (FeatureFactory<?> factory :

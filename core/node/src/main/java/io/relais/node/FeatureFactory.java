@@ -6,15 +6,15 @@ import io.relais.server.config.Configuration;
 import java.io.IOException;
 import java.util.Map;
 
-/// Makes a [Feature] for each node. A node finds it with [java.util.ServiceLoader].
+/// Creates a [Feature] for each node. A node finds its factories with [java.util.ServiceLoader].
 public interface FeatureFactory<F extends Feature> {
-  /// Called before anything can publish.
+  /// Starts the feature. Called before any message can be published.
   ///
-  /// @throws IOException with the key or file that causes the problem
+  /// @throws IOException with a message that names the setting or file at fault
   F start(FeatureContext context) throws IOException;
 
-  /// How to read the files that its keys name, by key, so that a configuration can be checked
-  /// without a start.
+  /// Returns a check for each of the feature's settings that refers to files, keyed by setting.
+  /// This allows a configuration to be validated without starting a node.
   default Map<String, FileCheck.Reading> files(Configuration configuration) {
     return Map.of();
   }

@@ -29,8 +29,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the files that a node needs for its start, as the node would. It opens no listener and no
-/// store, but the extensions that decide about clients.
+/// Validates the files that a node needs at startup, by reading them as the node would. It opens no
+/// listener and no store, but does open authenticators, authorizers and interceptors.
 ///
 /// Owner: one check.
 public final class FileCheck {
@@ -47,8 +47,9 @@ public final class FileCheck {
     this.loaded = loaded;
   }
 
-  /// @return warnings, including those of `loaded`
-  /// @throws InvalidConfiguration with each file that would stop the node
+  /// @return the warnings, including those in `loaded`
+  /// @throws InvalidConfiguration with a problem for each file that would prevent the node from
+  ///   starting
   public static List<String> of(Loaded loaded) {
     var check = new FileCheck(loaded);
     check.warnings.addAll(loaded.warnings());
@@ -155,7 +156,7 @@ public final class FileCheck {
         && !Files.isReadable(tls.certificateIn(loaded.configuration().data()));
   }
 
-  /// @param key of the value or section that names the files
+  /// @param key the key of the setting or section that refers to the files
   private void read(String key, Reading reading) {
     try {
       reading.run();

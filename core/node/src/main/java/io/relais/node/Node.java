@@ -101,7 +101,7 @@ public final class Node implements FeatureHost, AutoCloseable {
   private final IsolatedCopy isolatedCopy;
   private volatile boolean ready;
 
-  // Set by open(). They stay null if it fails before.
+  // Set by open(). These fields stay null if open() fails before setting them.
   private @Nullable Controls controls;
   private @Nullable Secrets secrets;
   private @Nullable ApiParts api;
@@ -110,14 +110,15 @@ public final class Node implements FeatureHost, AutoCloseable {
   private @Nullable AdminListener admin;
   private volatile @Nullable NodeBroker handle;
 
-  /// What operators set while the node runs.
+  /// The controls that operators can change at runtime.
   public record Controls(
       AccessRules rules, RewriteRules rewrites, Bans bans, Explainer explainer) {}
 
   /// Starts a node and opens its listeners.
   ///
-  /// @param given values that override those that were set with the API
-  /// @throws IOException with the address or file that causes the problem. Then nothing is running
+  /// @param given the loaded configuration, whose values override values set through the API
+  /// @throws IOException with a message that names the address or file at fault. Nothing is left
+  ///   running in that case
   public static Node start(Loaded given, Clock clock, NodeOptions options) throws IOException {
     return start(given, clock, options, FeatureFactories.onClassPath());
   }
@@ -181,7 +182,7 @@ public final class Node implements FeatureHost, AutoCloseable {
       try {
         node.open(factories, admin, keyring, exchange);
       } finally {
-        interrupter.end(); // a failure of the store replaces the exception that it has caused
+        interrupter.end(); // if the store failed, report that instead of the exception it caused
       }
     } catch (IOException e) {
       node.close();
@@ -252,7 +253,8 @@ public final class Node implements FeatureHost, AutoCloseable {
     secrets = context.require(unused -> new SecretsFeature(context, keyring, exchange)).secrets;
     backups = new Backups(administration, data(), secrets, features, clock);
     openControls(startup.loaded());
-    // Without the settings of the API, it would delete their backlogs.
+    // After a conflict, the settings made through the API are missing, so this would delete the
+    // backlogs that belong to those settings.
     if (startup.conflict() == null) {
       QueuesAndStreams.follow(configuration, administration);
     }
@@ -333,8 +335,8 @@ public final class Node implements FeatureHost, AutoCloseable {
         new ConfigurationEndpoints(running(), administration, schema(), secrets(), review, audit));
   }
 
-  /// The node for plugins and programs. A node without them does not pay for it. The first call
-  /// must come before the listeners open.
+  /// Returns the node's interface for plugins and embedding programs. It is created on first use,
+  /// so it costs nothing if it is not needed. The first call must happen before the listeners open.
   public NodeBroker handle() {
     NodeBroker known = handle;
     if (known == null) {
@@ -346,14 +348,15 @@ public final class Node implements FeatureHost, AutoCloseable {
     return known;
   }
 
-  /// Ends [io.relais.node.extension.HostExtensions#holdsClients].
+  /// Starts admitting clients, which [io.relais.node.extension.HostExtensions#holdsClients] has
+  /// delayed.
   public void admitClients() {
     features.enter(Stage.OPENING);
     broker.holdClients(false);
     ready = true;
   }
 
-  /// Ends clients, bridges and sources. The rest of the node runs until [#close].
+  /// Disconnects clients, and stops bridges and sources. The rest of the node runs until [#close].
   public void closeClients() throws InterruptedException {
     ready = false;
     features.enter(Stage.DRAINING);
@@ -361,11 +364,12 @@ public final class Node implements FeatureHost, AutoCloseable {
   }
 
   private void sendClientsAway() {
-    var unused = listeners.followReadiness(); // first, or a load balancer would bring them back
+    // first, or a load balancer would send the clients back here
+    var unused = listeners.followReadiness();
     broker.sendClientsAway();
   }
 
-  /// Puts in force everything that decides what a client may do.
+  /// Activates everything that decides what a client may do.
   private void openControls(Loaded loaded) throws IOException {
     Configuration configuration = loaded.configuration();
     Administration administration = broker.administration();
@@ -381,7 +385,8 @@ public final class Node implements FeatureHost, AutoCloseable {
             Settings.rules(configuration),
             LiveConfiguration.rulesOrigin(loaded),
             isolatedCopy.ruleRestriction(configuration));
-    if (!rules.areConfigured()) { // the loader has checked the rules of the configuration
+    // the loader has already checked rules that come from the configuration
+    if (!rules.areConfigured()) {
       MissingListeners.warnings(rules.asWritten().rules(), configuration).forEach(LOG::warn);
     }
     var rewrites =
@@ -411,7 +416,7 @@ public final class Node implements FeatureHost, AutoCloseable {
     }
   }
 
-  /// If this fails, the next login tries again.
+  /// Stores a rehashed password. If this fails, the next login tries again.
   private static void storeHash(Administration administration, Command.ChangeUser change) {
     try {
       var unused = administration.submit(change);
@@ -420,8 +425,8 @@ public final class Node implements FeatureHost, AutoCloseable {
     }
   }
 
-  /// Reads the configuration again, and applies the changes that need no restart. If there are
-  /// errors, it only logs them. Any thread that may wait.
+  /// Reloads the configuration, and applies the changes that need no restart. Errors are only
+  /// logged. May be called from any thread that may block.
   public void reload() {
     reloads().reload();
   }
@@ -495,7 +500,7 @@ public final class Node implements FeatureHost, AutoCloseable {
     return Objects.requireNonNull(live);
   }
 
-  /// The configuration, including what the API has changed.
+  /// Returns the configuration, including changes made through the API.
   public Configuration configuration() {
     return running().configuration();
   }
@@ -523,7 +528,7 @@ public final class Node implements FeatureHost, AutoCloseable {
     return startup.loaded().configuration().store() == StoreKind.DISK;
   }
 
-  /// Null unless [NodeOptions#hasAdmin].
+  /// Returns the admin listener, or null if [NodeOptions#hasAdmin] is false.
   public @Nullable AdminListener admin() {
     return admin;
   }
@@ -544,8 +549,8 @@ public final class Node implements FeatureHost, AutoCloseable {
     return listeners.handles();
   }
 
-  /// Disconnects the clients and stops. A node of a cluster drains first. This takes a few seconds
-  /// at most.
+  /// Disconnects the clients and stops the node. A cluster node drains first. This takes a few
+  /// seconds at most.
   @Override
   public void close() {
     Optional.ofNullable(handle).ifPresent(NodeBroker::awaitPublished);
@@ -557,7 +562,7 @@ public final class Node implements FeatureHost, AutoCloseable {
     stop();
   }
 
-  /// Stops as after a crash: tells neither its clients nor the other nodes.
+  /// Stops the node as if it had crashed, without notifying its clients or the other nodes.
   public void kill() {
     features.enter(Stage.DRAINING);
     broker.cutClients();

@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What a node gets from the program that it runs in, besides its configuration.
+/// The options that the hosting program passes to a node, in addition to the configuration.
 ///
-/// @param failed called if the store fails, or the node is removed from its cluster. It cannot go
-///   on then
-/// @param sources of users, which are asked before the configured ones
-/// @param policy what clients may do, besides the access rules
-/// @param log a log that several nodes share; null: the configuration decides
+/// @param failed called if the store fails or the node is removed from its cluster. The node cannot
+///   continue after that
+/// @param sources authentication sources that are queried before the configured sources
+/// @param policy restricts what clients may do, in addition to the access rules
+/// @param log a log that several nodes share, or null to use the configured log
 /// @param hasAdmin whether to serve the dashboard and the REST API
 /// @param memoryBytes how much of the heap the node may use
 /// @param usesEpoll whether to load Netty's native library, if there is one for this system
-/// @param onLog gets the section `log` when the API or a reload has changed it
-/// @param beforeClients is called before anything can publish
+/// @param onLog receives the `log` section when the API or a reload has changed it
+/// @param beforeClients called before any message can be published
 public record NodeOptions(
     String version,
     Consumer<Throwable> failed,

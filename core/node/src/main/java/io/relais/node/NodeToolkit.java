@@ -23,7 +23,7 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Gives plugins the parts of the kernel that [Toolkit] publishes.
+/// Implements [Toolkit], which exposes parts of the kernel to plugins.
 public final class NodeToolkit implements Toolkit {
   @Override
   public HttpSender http(Endpoint endpoint) {

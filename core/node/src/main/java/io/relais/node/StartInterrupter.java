@@ -19,7 +19,7 @@ final class StartInterrupter {
     }
   }
 
-  /// Call this when the start has succeeded, or before it closes what it has opened.
+  /// Call this when startup has succeeded, or before cleaning up after a failed startup.
   ///
   /// @throws IOException if the store has failed. The thread's interrupt status is then cleared
   synchronized void end() throws IOException {

@@ -19,20 +19,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The configuration at the start of a node, and the files and services that it needs.
+/// The configuration with which a node starts, and the files and services that the configuration
+/// needs.
 ///
-/// @param stored the values that the API has set
-/// @param conflict why this node cannot apply them; null: it can
+/// @param stored the values set through the API
+/// @param conflict why this node cannot apply the stored values, or null if it can
 record StartupConfiguration(
     Loaded loaded, Stored stored, @Nullable String conflict, AuthenticationSources sources) {
   private static final Logger LOG = LoggerFactory.getLogger(StartupConfiguration.class);
 
-  /// Adds the values that the API has set. In a cluster, they may come from another node and not
-  /// fit the configuration of this one. The node then starts without them, unless that would let
-  /// clients in unchecked.
+  /// Merges the values set through the API into the configuration. In a cluster, these values may
+  /// come from another node and conflict with this node's configuration. The node then starts
+  /// without them, unless that would admit clients unchecked.
   ///
-  /// @param given the configuration without these values. It takes precedence over them
-  /// @throws IOException with the file that causes the problem
+  /// @param given the configuration without the stored values. It takes precedence over them
+  /// @throws IOException with a message that names the file at fault
   static StartupConfiguration of(
       Loaded given,
       Store store,

@@ -4,7 +4,7 @@ import io.relais.spi.Extension;
 import io.relais.spi.Plugin;
 import java.util.List;
 
-/// Counts as built in, because of its package.
+/// A test plugin that counts as built in because of its package.
 public record SectionPlugin(Extension section) implements Plugin {
   @Override
   public String name() {

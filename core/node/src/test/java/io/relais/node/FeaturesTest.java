@@ -29,7 +29,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Features that the kernel has never heard of, in a node.
+/// Tests how a node runs features that the kernel does not know.
 class FeaturesTest {
   @Applies(Effect.NOW)
   public record Greeting(@Key("What to say.") String text) implements FeatureKeys {}

@@ -2,10 +2,11 @@ package io.relais.protocol;
 
 import static java.util.Objects.requireNonNull;
 
-/// A PUBACK, PUBREC, PUBREL or PUBCOMP in an array. The same object is reused for many packets,
-/// like [PublishView].
+/// A view of a PUBACK, PUBREC, PUBREL or PUBCOMP in a byte array. As with [PublishView], one
+/// instance is reused for many packets.
 ///
-/// Owner: the connection that reads the packet. [#toPacket()] needs the unchanged array.
+/// Owner: the connection that reads the packet. The array must not change before [#toPacket()] is
+/// called.
 public final class AckView {
   private PacketType type = PacketType.PUBACK;
   private int packetId;
@@ -34,12 +35,13 @@ public final class AckView {
     return type;
   }
 
-  /// 1 to 65,535.
+  /// Returns the packet ID, 1 to 65,535.
   public int packetId() {
     return packetId;
   }
 
-  /// The reason code in the packet, 0 to 255, which [ReasonCode#of] knows. 0 in 3.x.
+  /// Returns the packet's reason code, 0 to 255, which is always valid for [ReasonCode#of]. It is 0
+  /// in MQTT 3.x.
   public int reasonCode() {
     return reasonCode;
   }

@@ -2,10 +2,10 @@ package io.relais.protocol;
 
 import org.jspecify.annotations.Nullable;
 
-/// A topic `$delayed/<seconds>/<topic>`. The message is published to the inner topic after so many
-/// seconds.
+/// A topic of the form `$delayed/<seconds>/<topic>`. The message is published to the inner topic
+/// after the delay.
 ///
-/// @param seconds 0 to 4294967295
+/// @param seconds the delay, 0 to 4294967295
 /// @param topic the inner topic
 public record DelayedTopic(long seconds, String topic) {
   public static final String PREFIX = "$delayed/";
@@ -44,7 +44,7 @@ public record DelayedTopic(long seconds, String topic) {
     return seconds > 0xFFFF_FFFFL ? -1 : seconds;
   }
 
-  /// Returns the inner topic of a delayed one, or the topic itself.
+  /// Returns the inner topic if `topic` is a delayed topic, and otherwise `topic` itself.
   public static String inner(String topic) {
     int slash = topic.startsWith(PREFIX) ? topic.indexOf('/', PREFIX.length()) : -1;
     return topic.substring(slash + 1);

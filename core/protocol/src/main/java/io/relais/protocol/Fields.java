@@ -12,9 +12,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the fields of packets. Views and records share these methods: views keep the positions,
-/// records copy the values. Methods with names like `...End` check the field at `at` and return the
-/// position after it. No method reads at or after `end`.
+/// Validates the fields of packets. Views and records share these methods: views keep the positions
+/// of fields, and records copy their values. Methods with names like `...End` check the field at
+/// `at` and return the position after it. No method reads at or after `end`.
 final class Fields {
   private Fields() {}
 
@@ -36,7 +36,7 @@ final class Fields {
     return (long) unsignedShort(a, at) << 16 | unsignedShort(a, at + 2);
   }
 
-  /// Checks that there are `length` bytes.
+  /// Checks that `length` bytes are available.
   static int bytesEnd(byte[] a, int at, int end, int length, String fieldName)
       throws MalformedPacket {
     if (length > end - at) {
@@ -47,7 +47,7 @@ final class Fields {
     return at + length;
   }
 
-  /// Checks a length of two bytes, followed by so many bytes.
+  /// Checks a two-byte length, followed by that many bytes.
   static int binaryEnd(byte[] a, int at, int end, String fieldName) throws MalformedPacket {
     int start = bytesEnd(a, at, end, 2, fieldName);
     return bytesEnd(a, start, end, unsignedShort(a, at), fieldName);
@@ -68,7 +68,8 @@ final class Fields {
     }
   }
 
-  /// Checks a topic name whose UTF-8 has been checked.
+  /// Checks that a topic name has no wildcards. Its UTF-8 encoding must already have been
+  /// validated.
   static void checkNoWildcard(byte[] a, int start, int stop, ReasonCode reason, String fieldName)
       throws MalformedPacket {
     int wildcard = Utf8.firstWildcard(a, start, stop);
@@ -97,7 +98,7 @@ final class Fields {
         a, start, stop, TOPIC_NAME_INVALID, "The Topic Name of PUBLISH");
   }
 
-  /// @param at the position of its two bytes
+  /// @param at the position of the two-byte packet ID
   static int packetId(byte[] a, int at, int end, PacketType type) throws MalformedPacket {
     bytesEnd(a, at, end, 2, "The Packet Identifier");
     int id = unsignedShort(a, at);
@@ -107,8 +108,8 @@ final class Fields {
     return id;
   }
 
-  /// Reads a Variable Byte Integer. It must have its shortest form, so [PacketEncoder#variableSize]
-  /// knows its length.
+  /// Reads a Variable Byte Integer. It must be encoded in its shortest form, so that
+  /// [PacketEncoder#variableSize] gives its length.
   static int variable(byte[] a, int at, int end, String fieldName) throws MalformedPacket {
     int value = 0;
     for (int i = 0; i < 4; i++) {
@@ -139,11 +140,12 @@ final class Fields {
     return reason;
   }
 
-  /// Checks the properties from `at` to `end`, without their length.
+  /// Checks the properties from `at` to `end`. The range excludes the Property Length field.
   ///
-  /// @param will whether they are the properties of a will. Then `in` is CONNECT
-  /// @param found gets the properties of a PUBLISH that the broker needs for every message
-  /// @return a bit for each property that exists
+  /// @param will whether these are the properties of a will, in which case `in` is CONNECT
+  /// @param found if not null, receives the PUBLISH properties that the broker needs for every
+  ///   message
+  /// @return a bit mask with one bit for each property that is present
   static long checkProperties(
       byte[] a,
       int at,
@@ -180,7 +182,7 @@ final class Fields {
 
   private static Property property(byte id, PacketType in, boolean will, Sender from)
       throws MalformedPacket {
-    Property property = Property.of(id); // identifiers of several bytes are none that exist
+    Property property = Property.of(id); // no valid identifier is longer than one byte
     if (property == null) {
       throw malformed("0x%02X is not an MQTT 5.0 property".formatted(id & 0xFF));
     }
@@ -216,7 +218,7 @@ final class Fields {
     return switch (property.kind()) {
       case BYTE -> {
         int stop = bytesEnd(a, at, end, 1, fieldName);
-        if (a[at] != 0 && a[at] != 1) { // each byte property of the standard is a flag
+        if (a[at] != 0 && a[at] != 1) { // every one-byte property in the standard is a flag
           throw protocolError("%s is %d; it must be 0 or 1".formatted(fieldName, a[at] & 0xFF));
         }
         yield stop;
@@ -243,7 +245,7 @@ final class Fields {
       }
       case VARIABLE -> {
         int value = variable(a, at, end, fieldName);
-        if (value == 0) { // the only one of this kind is the subscription identifier
+        if (value == 0) { // the Subscription Identifier is the only property of this type
           throw protocolError("%s is 0; it must be 1 to 268,435,455".formatted(fieldName));
         }
         yield at + PacketEncoder.variableSize(value);
@@ -270,7 +272,7 @@ final class Fields {
     };
   }
 
-  /// Returns the position after a property that has been checked.
+  /// Returns the position after a property that has already been validated.
   static int trustedPropertyEnd(byte[] a, int at) {
     int value = at + 1;
     return switch (trustedProperty(a, at).kind()) {
@@ -296,7 +298,7 @@ final class Fields {
     return at + 2 + unsignedShort(a, at);
   }
 
-  /// Creates a record from properties that have been checked.
+  /// Creates a record from properties that have already been validated.
   static Properties trustedProperties(byte[] a, int at, int end) {
     if (at == end) {
       return Properties.NONE;

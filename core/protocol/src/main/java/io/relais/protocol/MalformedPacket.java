@@ -1,8 +1,8 @@
 package io.relais.protocol;
 
-/// The other side has broken the protocol. The exception contains the reason code for CONNACK or
-/// DISCONNECT, and a message that says what is wrong and what would be right. It has no stack
-/// trace, because a client can cause any number of them.
+/// Thrown if the peer violates the protocol. It carries the reason code for CONNACK or DISCONNECT,
+/// and a message that says what is wrong and what was expected. It has no stack trace, because a
+/// client can cause any number of these exceptions.
 public final class MalformedPacket extends Exception {
   private static final long serialVersionUID = 1L;
 

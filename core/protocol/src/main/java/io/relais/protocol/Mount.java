@@ -4,18 +4,19 @@ import java.util.Map;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
-/// The mount point of a tenant: it turns the names that a client uses into those of the broker, and
-/// back.
+/// The mount point of a tenant. It translates between the topics and client IDs that the tenant's
+/// clients use and the broker's internal names.
 ///
-/// With `acme/`, the topic `a` is `acme/a`. The topic `$a` is `$tenant/acme/$a`, so that wildcards
-/// still do not match it. The client ID `a` is `$tenant/acme/a`.
+/// With the mount point `acme/`, the topic `a` becomes `acme/a`. The topic `$a` becomes
+/// `$tenant/acme/$a`, so that wildcards still do not match it. The client ID `a` becomes
+/// `$tenant/acme/a`.
 ///
-/// @param prefix ends with `/`
+/// @param prefix the mount point, which ends with `/`
 public record Mount(String prefix) {
   public static final String RESERVED = "$tenant/";
   private static final int LENGTH_MAX = 128;
 
-  /// Why a text is no mount point, or null.
+  /// Returns why a string is not a valid mount point, or null if it is valid.
   public static @Nullable String problem(String prefix) {
     return prefix.length() <= LENGTH_MAX && prefix.matches("[^$+#%]*/") && Topics.isPortable(prefix)
         ? null
@@ -23,17 +24,20 @@ public record Mount(String prefix) {
             .formatted(prefix, LENGTH_MAX);
   }
 
-  /// A topic as its tenant knows it, if it begins with `$` there. Others stay as they are.
+  /// Converts a mounted `$` topic such as `$tenant/acme/$a` back to the tenant's form, `$a`. Other
+  /// topics are returned unchanged.
   public static String withoutReserved(String topic) {
     return topic.startsWith(RESERVED) ? topic.substring(topic.indexOf("/$") + 1) : topic;
   }
 
-  /// @param tenantTopic a topic or filter, without a prefix like `$share/GROUP/`
+  /// @param tenantTopic a topic or filter as the tenant's clients use it, without a prefix such as
+  ///   `$share/GROUP/`
   public String mounted(String tenantTopic) {
     return tenantTopic.startsWith("$") ? RESERVED + prefix + tenantTopic : prefix + tenantTopic;
   }
 
-  /// Whether [#mounted] can give this topic or filter.
+  /// Whether this topic or filter is under the mount point, which means that [#mounted] can produce
+  /// it.
   public boolean contains(String topic) {
     boolean isReserved = topic.startsWith(RESERVED);
     int start = isReserved ? RESERVED.length() : 0;
@@ -43,7 +47,7 @@ public record Mount(String prefix) {
         && isReserved == (topic.charAt(end) == '$');
   }
 
-  /// A topic from outside stays as it is.
+  /// Removes the mount point from a topic. A topic outside the mount point is returned unchanged.
   public String unmounted(String topic) {
     return contains(topic)
         ? topic.substring(prefix.length() + (topic.startsWith(RESERVED) ? RESERVED.length() : 0))
@@ -58,9 +62,9 @@ public record Mount(String prefix) {
     return clientId.substring(RESERVED.length() + prefix.length());
   }
 
-  /// Finds the entry to which a topic, filter or client ID of the broker belongs.
+  /// Finds the entry whose mount point contains an internal topic, filter or client ID.
   ///
-  /// @param byPrefix no key begins with another
+  /// @param byPrefix the entries by mount point. No key may be a prefix of another key
   public static <T> @Nullable T find(NavigableMap<String, T> byPrefix, String name) {
     String rest = name.startsWith(RESERVED) ? name.substring(RESERVED.length()) : name;
     Map.Entry<String, T> found = byPrefix.floorEntry(rest);

@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// An MQTT packet as a record, for all versions. For PUBLISH and acknowledgements, the broker uses
-/// [PublishView] and [AckView] instead, which need no memory for each message. They can be
+/// An MQTT packet of any version, as a record. For PUBLISH and acknowledgements, the broker uses
+/// [PublishView] and [AckView] instead, which allocate nothing per message. The views can be
 /// converted to records.
 ///
-/// The decoder has checked the contents. Byte arrays are not copied, so do not change them.
+/// The decoder has validated the contents. Byte arrays are not copied, so do not modify them.
 public sealed interface Packet {
   PacketType type();
 
   /// @param version the MQTT version of the connection
   /// @param bridge whether the client is a bridge that does not want its own messages back (bit
   ///   0x80 of the protocol level)
-  /// @param keepAliveSeconds 0 to 65,535; 0: none
+  /// @param keepAliveSeconds 0 to 65,535, where 0 disables keep alive
   record Connect(
       ProtocolVersion version,
       boolean bridge,
@@ -52,7 +52,7 @@ public sealed interface Packet {
       return Objects.hash(version, clientId, will, username, Arrays.hashCode(password));
     }
 
-    /// Without the password, because the text may go to a log.
+    /// Omits the password, because the result may be logged.
     @Override
     public String toString() {
       return "Connect[%s, clientId=%s, cleanStart=%s, keepAliveSeconds=%d, will=%s, username=%s, properties=%s]"
@@ -171,10 +171,11 @@ public sealed interface Packet {
     }
   }
 
-  /// A filter of a SUBSCRIBE with its options. The decoder has only checked that it is valid UTF-8.
-  /// If it is not a valid filter, SUBACK says so.
+  /// A filter in a SUBSCRIBE, with its options. The decoder has only checked that the filter is
+  /// valid UTF-8, so the caller must validate its syntax.
   ///
-  /// @param retainHandling 0: send retained messages, 1: only for a new subscription, 2: never
+  /// @param retainHandling when to send retained messages: 0 always, 1 only for a new subscription,
+  ///   2 never
   record Subscription(
       String filter, int qos, boolean noLocal, boolean retainAsPublished, int retainHandling) {}
 
@@ -200,7 +201,7 @@ public sealed interface Packet {
     }
   }
 
-  /// @param reasons one for each filter. Not sent in 3.x
+  /// @param reasons one reason code for each filter. Not sent in MQTT 3.x
   record Unsuback(int packetId, Properties properties, List<ReasonCode> reasons) implements Packet {
     public Unsuback {
       reasons = List.copyOf(reasons);

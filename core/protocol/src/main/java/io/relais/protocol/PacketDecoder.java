@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decodes packets: PUBLISH and acknowledgements into reusable views, and all packets into records.
-/// It is strict, except where clients of MQTT 3.1 are known to need it. These places mention the
-/// version.
+/// Decodes packets: PUBLISH and acknowledgements into reusable views, and any packet into a record.
+/// It is strict, except where MQTT 3.1 clients are known to need leniency. The code checks for that
+/// version in those places.
 ///
 /// The decoder has no state. It does not read at or after `end`, and the memory it needs is limited
 /// by the size of the packet.
@@ -26,12 +26,12 @@ public final class PacketDecoder {
 
   private PacketDecoder() {}
 
-  /// Returns the length of the packet at `at`, including its fixed header. Returns 0 if the fixed
-  /// header is incomplete. Also checks the flags of the header, except for CONNECT: they are
-  /// checked later, because only its contents tell the version.
+  /// Returns the length of the packet at `at`, including its fixed header, or 0 if the fixed header
+  /// is incomplete. Also checks the header flags. The flags of a CONNECT are checked later, because
+  /// the protocol version is only known from its body.
   ///
   /// @param end the end of the received bytes, which may be before or after the end of the packet
-  /// @param maximumPacketSize in bytes, including the fixed header
+  /// @param maximumPacketSize the size limit in bytes, including the fixed header
   public static int frameLength(ProtocolVersion v, byte[] a, int at, int end, int maximumPacketSize)
       throws MalformedPacket {
     if (at >= end) {
@@ -74,7 +74,7 @@ public final class PacketDecoder {
     }
     PacketType type = type(header);
     int flags = header & 0x0F;
-    boolean lenient = v == MQTT_3_1; // [MQIsdp-9]: the unused bits were not said to be 0
+    boolean lenient = v == MQTT_3_1; // [MQIsdp-9]: MQTT 3.1 does not require unused bits to be 0
     switch (type) {
       case CONNECT -> {}
       case PUBLISH -> {
@@ -87,8 +87,8 @@ public final class PacketDecoder {
       }
       case PUBREL, SUBSCRIBE, UNSUBSCRIBE -> {
         // [MQTT-3.6.1-1] [MQTT-3.8.1-1] [MQTT-3.10.1-1] [v3:MQTT-3.6.1-1] [v3:MQTT-3.8.1-1]
-        // [v3:MQTT-3.10.1-1]; [MQIsdp-10]: they had a QoS and a DUP of their own, and some clients
-        // send QoS 0
+        // [v3:MQTT-3.10.1-1]; [MQIsdp-10]: in MQTT 3.1, these packets have their own QoS and DUP
+        // flags, and some clients send QoS 0
         if (flags != 0x02 && !(lenient && (flags & 0x04) == 0)) {
           throw wrongFlags(type, flags, 0x02);
         }
@@ -120,15 +120,15 @@ public final class PacketDecoder {
   }
 
   /// Decodes the PUBLISH from `at` to `end`. Checks everything except the characters of the topic.
-  /// For these, call [PublishView#checkTopic()].
+  /// To check those, call [PublishView#checkTopic()].
   public static void publish(
       ProtocolVersion v, Sender from, byte[] a, int at, int end, PublishView into)
       throws MalformedPacket {
     publishFields(v, from, a, at, bodyOf(v, a, at, end), end, into);
   }
 
-  /// Decodes the fields before the payload of a client's PUBLISH that may be incomplete. Its fixed
-  /// header must be complete. The view ends at `end`.
+  /// Decodes the fields that precede the payload in a client's PUBLISH. The packet may be
+  /// incomplete, but its fixed header must be complete. The view ends at `end`.
   ///
   /// @return false if these fields are incomplete or malformed
   public static boolean publishStart(
@@ -164,7 +164,7 @@ public final class PacketDecoder {
     }
   }
 
-  /// The same for a packet that this process has already checked.
+  /// Like [#publish], but without validation, for a packet that this process has already validated.
   public static void publishTrusted(
       ProtocolVersion v, byte[] a, int at, int end, PublishView into) {
     int body = afterVariable(a, at + 1);
@@ -187,9 +187,9 @@ public final class PacketDecoder {
     }
   }
 
-  /// A shortcut for the most frequent acknowledgement: a valid PUBACK without a reason code.
+  /// A fast path for the most frequent acknowledgement: a valid PUBACK without a reason code.
   ///
-  /// @return its packet ID, or 0 if the bytes from `at` to `end` are anything else
+  /// @return the packet ID, or 0 if the bytes from `at` to `end` are anything else
   public static int plainPubackId(byte[] a, int at, int end) {
     boolean isPlain = end - at == 4 && a[at] == PUBACK_HEADER && a[at + 1] == 2;
     return isPlain ? Fields.unsignedShort(a, at + 2) : 0;
@@ -294,7 +294,7 @@ public final class PacketDecoder {
           case DISCONNECT -> disconnect(v, from, in);
           case AUTH -> auth(from, in);
         };
-    if (type != PacketType.PUBLISH && !isAck(type)) { // which are at their end by their own checks
+    if (type != PacketType.PUBLISH && !isAck(type)) { // their decoders have already checked the end
       in.expectEnd(type);
     }
     return packet;
@@ -398,7 +398,8 @@ public final class PacketDecoder {
     return new Packet.Will(topic, in.binary("The Will Payload"), qos, retain, properties);
   }
 
-  /// Checks properties from outside that should be what [PublishView#copyForwardable] writes.
+  /// Validates untrusted properties, which must have the form that [PublishView#copyForwardable]
+  /// writes.
   public static void checkForwardable(byte[] encoded) throws MalformedPacket {
     long seen =
         Fields.checkProperties(
@@ -415,13 +416,15 @@ public final class PacketDecoder {
     }
   }
 
-  /// Reads what [PacketEncoder#properties] or [PublishView#copyForwardable] has written.
+  /// Decodes properties that [PacketEncoder#properties] or [PublishView#copyForwardable] has
+  /// written, without validating them.
   public static Properties trustedProperties(byte[] encoded) {
     return Fields.trustedProperties(encoded, 0, encoded.length);
   }
 
-  /// Returns the protocol level of a CONNECT without the bridge bit. So a refused client can get an
-  /// answer that it understands. Returns -1 if this is not a CONNECT, or not one of MQTT.
+  /// Returns the protocol level of a CONNECT without the bridge bit, so that a refused client can
+  /// get a response that it understands. Returns -1 if the packet is not a CONNECT, or its protocol
+  /// name is not an MQTT name.
   public static int connectLevel(byte[] a, int at, int end) {
     if (at >= end || (a[at] & 0xF0) != 0x10) {
       return -1;
@@ -442,7 +445,8 @@ public final class PacketDecoder {
     return -1;
   }
 
-  /// The client ID of a CONNECT that may be incomplete or malformed; null if it cannot be read.
+  /// Returns the client ID of a CONNECT that may be incomplete or malformed, or null if the ID
+  /// cannot be read.
   public static @Nullable String connectClientId(byte[] a, int at, int end) {
     int level = connectLevel(a, at, end);
     if (level < 0) {
@@ -466,7 +470,7 @@ public final class PacketDecoder {
     int flags = in.unsignedByte("The Connect Acknowledge Flags");
     int code = in.unsignedByte("The Reason Code of CONNACK");
     if (v == MQTT_3_1) {
-      flags = 0; // reserved there [MQIsdp-4]
+      flags = 0; // this byte is reserved in MQTT 3.1 [MQIsdp-4]
     }
     if (flags > 1) { // [MQTT-3.2.2-1]
       throw malformed(
@@ -609,14 +613,15 @@ public final class PacketDecoder {
     return new Packet.Disconnect(reason, properties);
   }
 
-  /// An AUTH packet may only lack the method if it is empty, which means success.
+  /// Decodes an AUTH packet. The authentication method may be missing only if the packet is empty,
+  /// which means success.
   private static Packet.Auth auth(Sender from, Reader in) throws MalformedPacket {
     boolean empty = in.atEnd();
     ReasonCode reason = empty ? ReasonCode.SUCCESS : in.reason(PacketType.AUTH);
     boolean wrongSide =
         (reason == ReasonCode.SUCCESS && from == Sender.CLIENT)
             || (reason == ReasonCode.REAUTHENTICATE && from == Sender.SERVER);
-    if (wrongSide) { // [MQTT-3.15.2-1] names the sender of each
+    if (wrongSide) { // [MQTT-3.15.2-1] defines which side may send each reason code
       throw protocolError("A %s must not send AUTH with %s".formatted(from, reason));
     }
     if (empty) {

@@ -5,12 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes packets. First call [#size], which checks the packet and returns its exact length. Then
-/// call [#write] with an array that has enough room. To send messages, the broker writes the bytes
-/// of PUBLISH itself, and only uses the small methods of this class.
+/// call [#write] with an array that has enough room. When it sends messages, the broker writes the
+/// bytes of PUBLISH itself, and uses only the low-level helper methods of this class.
 ///
-/// The encoder has no state. It leaves out what a version does not have: properties, and the reason
-/// codes of acknowledgements in 3.x. If CONNACK in 3.x or SUBACK in 3.1 cannot express a reason, it
-/// throws an [IllegalArgumentException].
+/// The encoder has no state. For MQTT 3.x, it omits properties and the reason codes of
+/// acknowledgements. It throws an [IllegalArgumentException] for a reason that a 3.x CONNACK or a
+/// 3.1 SUBACK cannot express.
 public final class PacketEncoder {
   private static final int REMAINING_LENGTH_MAX = 268_435_455;
   private static final int BRIDGE_BIT = 0x80;
@@ -241,7 +241,8 @@ public final class PacketEncoder {
         : s.qos();
   }
 
-  /// The size of reason code and properties. They are left out if they say nothing.
+  /// Returns the size of the reason code and the properties. Empty properties are omitted, and so
+  /// is a success code without properties.
   private static int reasonSize(ReasonCode reason, Properties properties, ProtocolVersion v) {
     if (!v.isV5()) {
       return 0;
@@ -261,7 +262,7 @@ public final class PacketEncoder {
     return properties.isEmpty() ? at : writeProperties(properties, v, out, at);
   }
 
-  /// Encodes properties as in MQTT 5.0, but without their length.
+  /// Encodes properties as in MQTT 5.0, but without the Property Length field.
   public static byte[] properties(Properties properties) {
     int length = propertiesLength(properties.entries());
     byte[] all = new byte[variableSize(length) + length];
@@ -269,7 +270,7 @@ public final class PacketEncoder {
     return Arrays.copyOfRange(all, variableSize(length), all.length);
   }
 
-  /// The size of the properties, including their length; 0 in 3.x.
+  /// Returns the size of the properties, including the Property Length field, or 0 in MQTT 3.x.
   private static int propertiesSize(Properties properties, ProtocolVersion v) {
     if (!v.isV5()) {
       return 0;
@@ -359,10 +360,10 @@ public final class PacketEncoder {
     return at + bytes.length;
   }
 
-  /// Writes a PUBACK, PUBREC, PUBREL or PUBCOMP without properties. It has 4 bytes, or 5 if the
-  /// reason in 5.0 is not 0.
+  /// Writes a PUBACK, PUBREC, PUBREL or PUBCOMP without properties. The packet has 4 bytes, or 5 in
+  /// MQTT 5.0 if the reason code is not 0.
   ///
-  /// @param reasonCode 0 to 255. Not sent in 3.x
+  /// @param reasonCode 0 to 255. Not sent in MQTT 3.x
   /// @return the position after the packet
   public static int writeAck(
       byte[] out, int at, PacketType type, int packetId, int reasonCode, ProtocolVersion v) {
@@ -373,15 +374,17 @@ public final class PacketEncoder {
     return withReason ? writeByte(out, at, reasonCode) : at;
   }
 
-  /// The length of a Variable Byte Integer.
+  /// Returns the encoded length of a Variable Byte Integer.
   ///
-  /// @param n 0 to 268,435,455
+  /// @param n the value, 0 to 268,435,455
   public static int variableSize(int n) {
     return n < 0x80 ? 1 : n < 0x4000 ? 2 : n < 0x200000 ? 3 : 4;
   }
 
-  /// @param n 0 to 268,435,455
-  /// @return the position after it
+  /// Writes a Variable Byte Integer.
+  ///
+  /// @param n the value, 0 to 268,435,455
+  /// @return the position after the written bytes
   public static int writeVariable(byte[] out, int at, int n) {
     while (n > 0x7F) { // [MQTT-1.5.5-1]
       out[at++] = (byte) ((n & 0x7F) | 0x80);
@@ -391,14 +394,14 @@ public final class PacketEncoder {
     return at;
   }
 
-  /// @return the position after it
+  /// @return the position after the written bytes
   public static int writeShort(byte[] out, int at, int n) {
     out[at] = (byte) (n >> 8);
     out[at + 1] = (byte) n;
     return at + 2;
   }
 
-  /// @return the position after it
+  /// @return the position after the written bytes
   public static int writeInt(byte[] out, int at, int n) {
     return writeShort(out, writeShort(out, at, n >>> 16), n);
   }

@@ -6,12 +6,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 
-/// Writes packets as text: `PUBLISH q1 id=7 a/b "x"`. Timelines and traces for operators use this
-/// text. Tests use it too, with all details of a packet.
+/// Formats packets as text: `PUBLISH q1 id=7 a/b "x"`. Timelines and traces show this text to
+/// operators. Tests use it too, with all details of a packet.
 ///
-/// Limits: texts for operators end soon after the given number of characters.
+/// Limits: text for operators is truncated shortly after the given number of characters.
 public final class PacketText {
-  private static final int SHOWN_MAX = 200; // of one word
+  private static final int SHOWN_MAX = 200; // maximum length shown of a single value
   private static final int USERNAME_SHOWN_MAX = 64;
   private static final String HIDDEN = "...";
   private static final HexFormat UPPER_HEX = HexFormat.of().withUpperCase();
@@ -27,18 +27,18 @@ public final class PacketText {
     this.charsMax = charsMax;
   }
 
-  /// The whole packet, except its password.
+  /// Formats the whole packet, except its password.
   public static String of(Packet packet, ProtocolVersion version) {
     return new PacketText(version, false, Integer.MAX_VALUE).write(packet).toString();
   }
 
-  /// A packet as operators may see it: with the size of the payload instead of its contents,
-  /// without authentication data, and without user names that may be tokens.
+  /// Formats a packet for operators. Shows the size of the payload instead of its contents, and
+  /// hides authentication data and user names that may be tokens.
   public static String told(Packet packet, ProtocolVersion version, int charsMax) {
     return cut(new PacketText(version, true, charsMax).write(packet), charsMax);
   }
 
-  /// The same for a PUBLISH with a checked topic.
+  /// Formats a PUBLISH view for operators. Its topic must already have been validated.
   ///
   /// @param payloadBytes the size of the payload, which need not be in the view
   public static String told(PublishView view, int payloadBytes, int charsMax) {
@@ -53,19 +53,19 @@ public final class PacketText {
     return cut(to.text, charsMax);
   }
 
-  /// Shortens a text to this number of characters, and marks where it was cut.
+  /// Truncates a string to `charsMax` characters, and marks the truncation with an ellipsis.
   public static String cut(CharSequence value, int charsMax) {
     return value.length() <= charsMax
         ? value.toString()
         : value.subSequence(0, whole(value, charsMax)) + " ...";
   }
 
-  /// Limits the number of characters, but does not split a surrogate pair.
+  /// Returns `chars`, reduced by one if truncating there would split a surrogate pair.
   private static int whole(CharSequence text, int chars) {
     return chars > 0 && Character.isHighSurrogate(text.charAt(chars - 1)) ? chars - 1 : chars;
   }
 
-  /// Only the properties, as in the text of a packet.
+  /// Formats only the properties, as they appear in the text of a packet.
   public static String of(Properties properties) {
     return new PacketText(ProtocolVersion.MQTT_5, false, Integer.MAX_VALUE)
         .properties(properties)
@@ -126,7 +126,8 @@ public final class PacketText {
     };
   }
 
-  /// Whether the text is long enough. If so, adds how many items are left out.
+  /// Whether the text has exceeded its limit. If so, truncates it and appends the total number of
+  /// items.
   private boolean isLong(int count, String itemName) {
     if (text.length() <= charsMax) {
       return false;
@@ -157,7 +158,7 @@ public final class PacketText {
     return text;
   }
 
-  /// Some clients send their token as user name.
+  /// Whether a user name should be hidden, because some clients send their token as the user name.
   private boolean mayBeToken(String username) {
     return discreet && (username.length() > USERNAME_SHOWN_MAX || username.startsWith("eyJ"));
   }
@@ -217,7 +218,7 @@ public final class PacketText {
         : "hex:" + HexFormat.of().formatHex(value);
   }
 
-  /// The name of a property in these texts: `session-expiry-interval`.
+  /// Returns the name of a property in packet text, such as `session-expiry-interval`.
   public static String name(Property property) {
     return property.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

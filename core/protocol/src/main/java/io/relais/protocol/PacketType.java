@@ -32,7 +32,7 @@ public enum PacketType {
     return number;
   }
 
-  /// The first byte of the packet. Not for PUBLISH, which has flags.
+  /// Returns the first byte of the packet. Not valid for PUBLISH, whose flags vary.
   public int headerByte() {
     return number << 4 | flags;
   }

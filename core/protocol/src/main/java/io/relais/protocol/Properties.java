@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The properties of a packet or a will, in the order of the packet. Immutable. The decoder makes
-/// sure that only USER_PROPERTY can appear more than once, and SUBSCRIPTION_IDENTIFIER in a PUBLISH
-/// to a client.
+/// The properties of a packet or a will, in the order in which they appear in the packet.
+/// Immutable. The decoder ensures that no property appears more than once, except USER_PROPERTY,
+/// and SUBSCRIPTION_IDENTIFIER in a PUBLISH to a client.
 public final class Properties {
   public static final Properties NONE = new Properties(List.of());
 

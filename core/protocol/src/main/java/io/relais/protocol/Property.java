@@ -117,7 +117,7 @@ public enum Property {
     this.packets = bits;
   }
 
-  /// The identifier in a packet.
+  /// Returns the identifier of this property on the wire.
   public int id() {
     return id;
   }

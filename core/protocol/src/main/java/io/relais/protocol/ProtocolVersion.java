@@ -1,7 +1,7 @@
 package io.relais.protocol;
 
-/// The versions of MQTT with different packets. Code that supports several versions takes one of
-/// these as an argument.
+/// The MQTT versions, which differ in their packet formats. Code that supports several versions
+/// takes the version as an argument.
 public enum ProtocolVersion {
   MQTT_3_1(3, "MQIsdp", "3.1"),
   MQTT_3_1_1(4, "MQTT", "3.1.1"),

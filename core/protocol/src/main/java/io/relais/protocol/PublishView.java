@@ -2,10 +2,11 @@ package io.relais.protocol;
 
 import java.util.Arrays;
 
-/// A PUBLISH in an array. It contains positions instead of copies, so decoding needs no memory. The
-/// same object is reused for many packets. After a [MalformedPacket], its contents are undefined.
+/// A view of a PUBLISH packet in a byte array. The view holds positions instead of copies, so
+/// decoding allocates no memory. The same object is reused for many packets. After a
+/// [MalformedPacket], its contents are undefined.
 ///
-/// Owner: the connection that reads the packet. It is valid until the array changes.
+/// Owner: the connection that reads the packet. The view is valid until the array changes.
 public final class PublishView {
   private byte[] array = {};
   private int start;
@@ -22,7 +23,7 @@ public final class PublishView {
   private int firstUserProperty;
   private int forwardableLength;
 
-  /// Sets all fields before the properties.
+  /// Sets all fields that precede the properties in the packet.
   void onHeader(
       ProtocolVersion version, byte[] array, int start, int end, int topicStart, int topicEnd) {
     // These rarely change, and with the G1 collector, storing a reference costs a memory fence.
@@ -37,7 +38,8 @@ public final class PublishView {
     packetIdStart = qos() == 0 ? -1 : topicEnd;
   }
 
-  /// In 3.x, both are the start of the payload.
+  /// Sets the start and end positions of the properties. In MQTT 3.x, both are the start of the
+  /// payload.
   void onProperties(int start, int end) {
     propertiesStart = start;
     propertiesEnd = end;
@@ -48,7 +50,9 @@ public final class PublishView {
     forwardableLength = end - start;
   }
 
-  /// @param value the position of the value, one byte after the identifier
+  /// Records a property that the decoder has found.
+  ///
+  /// @param value the position of the property's value, one byte after its identifier
   /// @param next the position of the next property
   void onProperty(Property property, int value, int next) {
     switch (property) {
@@ -109,17 +113,18 @@ public final class PublishView {
     return topicEnd;
   }
 
-  /// 1 to 65,535, or 0 for QoS 0.
+  /// The packet ID, from 1 to 65,535, or 0 for QoS 0.
   public int packetId() {
     return packetIdStart < 0 ? 0 : Fields.unsignedShort(array, packetIdStart);
   }
 
-  /// -1 for QoS 0.
+  /// The position of the packet ID, or -1 for QoS 0.
   public int packetIdStart() {
     return packetIdStart;
   }
 
-  /// The position of the first property, after their length. In 3.x, the start of the payload.
+  /// The position of the first property, after the Property Length field. In MQTT 3.x, this is the
+  /// start of the payload.
   public int propertiesStart() {
     return propertiesStart;
   }
@@ -132,12 +137,12 @@ public final class PublishView {
     return propertiesEnd;
   }
 
-  /// 1 to 65,535, or 0 if there is none.
+  /// The topic alias, from 1 to 65,535, or 0 if there is none.
   public int topicAlias() {
     return topicAlias;
   }
 
-  /// 0 to 4,294,967,295, or -1 if there is none.
+  /// The message expiry interval, from 0 to 4,294,967,295 seconds, or -1 if there is none.
   public long messageExpirySeconds() {
     return messageExpirySeconds;
   }
@@ -148,8 +153,9 @@ public final class PublishView {
 
   /// Finds a user property by the bytes of its name.
   ///
-  /// @param from where to start: [#propertiesStart], or [#userPropertyEnd] of the last result
-  /// @return the position of the value, or -1 if there are no more
+  /// @param from the position at which to start: [#propertiesStart], or the [#userPropertyEnd] of
+  ///   the previous result
+  /// @return the position of the value, or -1 if there is no further match
   public int userProperty(byte[] name, int from) {
     int at = Math.max(from, firstUserProperty);
     while (at < propertiesEnd) {
@@ -171,8 +177,8 @@ public final class PublishView {
     return valueStart + Fields.unsignedShort(array, valueStart - 2);
   }
 
-  /// Whether the properties can be forwarded as they are, because none of them is only for the
-  /// sender's connection. A message expiry interval may be among them. It must be lowered if the
+  /// Whether the properties can be forwarded unchanged, because none of them applies only to the
+  /// sender's connection. They may include a message expiry interval, which must be reduced if the
   /// message has waited.
   public boolean forwardsAsIs() {
     return topicAlias == 0 && !subscriptionIdentified;
@@ -183,10 +189,11 @@ public final class PublishView {
     return forwardableLength;
   }
 
-  /// Copies the properties that all subscribers get, in their order and without their length. These
-  /// are all except TOPIC_ALIAS, MESSAGE_EXPIRY_INTERVAL and SUBSCRIPTION_IDENTIFIER.
+  /// Copies the properties that all subscribers receive, in their original order and without the
+  /// Property Length field. These are all properties except TOPIC_ALIAS, MESSAGE_EXPIRY_INTERVAL
+  /// and SUBSCRIPTION_IDENTIFIER.
   ///
-  /// @return the position after the last one in `to`
+  /// @return the position in `to` after the last copied property
   public int copyForwardable(byte[] to, int at) {
     if (forwardableLength == propertiesEnd - propertiesStart) {
       System.arraycopy(array, propertiesStart, to, at, forwardableLength);
@@ -214,7 +221,7 @@ public final class PublishView {
     Fields.checkTopic(version, array, topicStart, topicEnd, topicAlias);
   }
 
-  /// Whether all texts among the properties are [portable][Topics#isPortable(String)].
+  /// Whether all strings in the properties are [portable][Topics#isPortable(String)].
   public boolean hasPortableProperties() {
     for (int at = propertiesStart; at < propertiesEnd; at = Fields.trustedPropertyEnd(array, at)) {
       boolean isPortable =
@@ -231,11 +238,11 @@ public final class PublishView {
     return true;
   }
 
-  /// @param at the position of the length of a text
+  /// @param at the position of the string's length prefix
   private boolean isPortable(int at) {
     int stop = at + 2 + Fields.unsignedShort(array, at);
     for (int i = at + 2; i < stop; i++) {
-      if (array[i] < ' ' || array[i] == 0x7F) { // also all beyond ASCII, which is negative
+      if (array[i] < ' ' || array[i] == 0x7F) { // also true for non-ASCII bytes, which are negative
         return Topics.isPortable(Fields.string(array, at + 2, stop));
       }
     }
@@ -247,7 +254,7 @@ public final class PublishView {
     return Fields.string(array, topicStart, topicEnd);
   }
 
-  /// Returns a copy as a record. The topic must have been checked.
+  /// Returns a copy of the packet as a record. The topic must have been checked.
   public Packet.Publish toPacket() {
     return new Packet.Publish(
         dup(),

@@ -4,9 +4,9 @@ import static io.relais.protocol.Fields.malformed;
 
 import java.util.Arrays;
 
-/// Reads the fields of a packet one after another, for records.
+/// Reads the fields of a packet sequentially, for decoding the packet into a record.
 ///
-/// Owner: the method that created it.
+/// Owner: the method that created the reader.
 final class Reader {
   private final byte[] a;
   private int at;
@@ -67,7 +67,7 @@ final class Reader {
     return Fields.reason(unsignedByte("The Reason Code of " + in), in);
   }
 
-  /// Reads properties with their length.
+  /// Reads the Property Length field and the properties that follow it.
   Properties properties(PacketType in, boolean will, Sender from) throws MalformedPacket {
     int length = Fields.variable(a, at, end, "The Property Length of " + in);
     int start = at + PacketEncoder.variableSize(length);

@@ -13,9 +13,9 @@ import static io.relais.protocol.PacketType.UNSUBACK;
 import org.jspecify.annotations.Nullable;
 
 /// The reason codes of MQTT 5.0 [section 2.4], and the packets that may contain them. They also
-/// stand for the return codes of 3.x, see [#connackCodeV3()].
+/// represent the return codes of MQTT 3.x, see [#connackCodeV3()].
 public enum ReasonCode {
-  /// also Normal disconnection and Granted QoS 0
+  /// Also used for "Normal disconnection" and "Granted QoS 0".
   SUCCESS(0x00, CONNACK, PUBACK, PUBREC, PUBREL, PUBCOMP, SUBACK, UNSUBACK, AUTH, DISCONNECT),
   GRANTED_QOS_1(0x01, SUBACK),
   GRANTED_QOS_2(0x02, SUBACK),
@@ -93,8 +93,8 @@ public enum ReasonCode {
     return (packets & 1 << packet.number()) != 0;
   }
 
-  /// The return code for CONNACK in 3.1 and 3.1.1. Returns -1 if there is none. Then the connection
-  /// is closed without CONNACK.
+  /// Returns the CONNACK return code for MQTT 3.1 and 3.1.1, or -1 if there is no equivalent. In
+  /// that case, the connection is closed without a CONNACK.
   public int connackCodeV3() {
     return switch (this) {
       case SUCCESS -> 0;
@@ -114,7 +114,7 @@ public enum ReasonCode {
     };
   }
 
-  /// The reason for a return code of CONNACK in 3.x, or null if it is above 5.
+  /// Returns the reason for an MQTT 3.x CONNACK return code, or null if the code is above 5.
   static @Nullable ReasonCode ofConnackV3(int code) {
     return switch (code) {
       case 0 -> SUCCESS;

@@ -1,6 +1,6 @@
 package io.relais.protocol;
 
-/// Who sent a packet: some packets and properties come from one side only.
+/// The side that sent a packet. Some packets and properties may be sent by only one side.
 public enum Sender {
   CLIENT,
   SERVER

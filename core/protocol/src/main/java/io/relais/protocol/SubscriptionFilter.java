@@ -4,11 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import org.jspecify.annotations.Nullable;
 
-/// A filter from a client: a normal one, `$share/<group>/<filter>`, `$exclusive/<filter>`,
-/// `$queue/<name>/<filter>` or `$replay/<from>/<filter>`.
+/// A filter that a client subscribes to: a plain topic filter, `$share/<group>/<filter>`,
+/// `$exclusive/<filter>`, `$queue/<name>/<filter>` or `$replay/<from>/<filter>`.
 ///
-/// @param group the name of the shared group or queue, the start of the replay, or null
-/// @param filter the part that is compared with topics
+/// @param group the name of the shared group or queue, or the starting point of the replay; null
+///   for the other kinds
+/// @param filter the part that is matched against topics
 public record SubscriptionFilter(Kind kind, @Nullable String group, String filter) {
   static final String SHARE_PREFIX = "$share/";
   private static final String EXCLUSIVE_PREFIX = "$exclusive/";
@@ -21,7 +22,7 @@ public record SubscriptionFilter(Kind kind, @Nullable String group, String filte
     SHARED,
     /// Only one client at a time can have this subscription.
     EXCLUSIVE,
-    /// A shared group whose queue does not end with its last member.
+    /// A shared group whose queue remains after the last member has left.
     QUEUE,
     /// The messages come from a stream.
     REPLAY
@@ -33,7 +34,8 @@ public record SubscriptionFilter(Kind kind, @Nullable String group, String filte
     }
   }
 
-  /// @throws MalformedPacket with TOPIC_FILTER_INVALID. The message says why
+  /// @throws MalformedPacket with TOPIC_FILTER_INVALID if the filter is invalid. The exception
+  ///   message gives the reason
   public static SubscriptionFilter parse(String text) throws MalformedPacket {
     if (text.startsWith(SHARE_PREFIX)) { // [MQTT-4.8.2-1]
       return parseShared(text);
@@ -64,7 +66,8 @@ public record SubscriptionFilter(Kind kind, @Nullable String group, String filte
     return checked(Kind.SHARED, group, text.substring(slash + 1), text);
   }
 
-  /// For MQTT, `$queue/#` is a valid filter. So it is not malformed, but [#isIncomplete].
+  /// Parses a `$queue` or `$replay` filter. A filter like `$queue/#` is valid MQTT, so it is not
+  /// rejected as malformed. It becomes a plain filter for which [#isIncomplete] is true.
   private static SubscriptionFilter parseNamed(Kind kind, String text) throws MalformedPacket {
     String[] parts = text.split("/", 3);
     return parts.length < 3 || parts[1].isEmpty() || parts[1].equals("+") || parts[2].isEmpty()
@@ -76,7 +79,8 @@ public record SubscriptionFilter(Kind kind, @Nullable String group, String filte
       Kind kind, @Nullable String group, String filter, String text) throws MalformedPacket {
     String problem = Topics.problemWithFilter(filter);
     if (problem == null) {
-      problem = Topics.problemWithFilter(text); // for its length and the characters of the group
+      // checks the total length and the characters of the group
+      problem = Topics.problemWithFilter(text);
     }
     if (problem != null) {
       throw invalid(problem);
@@ -88,7 +92,7 @@ public record SubscriptionFilter(Kind kind, @Nullable String group, String filte
     return new MalformedPacket(ReasonCode.TOPIC_FILTER_INVALID, problem);
   }
 
-  /// Whether a text begins with a part that is not compared with topics.
+  /// Whether a filter starts with a prefix, such as `$share/`, that is not matched against topics.
   public static boolean hasPrefix(String text) {
     return text.startsWith(SHARE_PREFIX)
         || text.startsWith(EXCLUSIVE_PREFIX)
@@ -106,7 +110,8 @@ public record SubscriptionFilter(Kind kind, @Nullable String group, String filte
     return kind == Kind.PLAIN || kind == Kind.EXCLUSIVE;
   }
 
-  /// Whether it begins like a queue or a replay, but is neither.
+  /// Whether the filter starts with `$queue/` or `$replay/`, but is not a complete queue or replay
+  /// filter.
   public boolean isIncomplete() {
     return kind == Kind.PLAIN
         && (filter.startsWith(QUEUE_PREFIX) || filter.startsWith(REPLAY_PREFIX));

@@ -14,12 +14,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Stores values by topic filter, and finds those that match a topic. Each level of a filter is a
-/// node. So a search only visits filters that begin like the topic.
+/// Stores values by topic filter, and finds the values whose filters match a topic. Each level of a
+/// filter is a node, so a search visits only filters whose first levels match the topic.
 ///
 /// A search does not block changes, and may see some filters before a change and others after it.
 /// [#version()] changes after each change. To cache a result, read the version before the search.
-/// If it is still the same later, the result is valid.
+/// The result is valid as long as the version stays the same.
 ///
 /// Owner: one writer at a time, which the caller must ensure. Any thread may read without a lock.
 /// Filters and topics must be valid. No method is recursive, because a topic can have 65,535
@@ -29,20 +29,21 @@ public final class TopicTree<T> {
   private static final class Node<T> {
     final String level;
 
-    /// The child of a node that has only one, as most do. A map would then need most of the memory
-    /// and time. The writer clears it after setting [#children], so readers must read it first.
+    /// The child of a node that has exactly one named child. Most nodes do, and a map for each of
+    /// them would account for most of the memory and search time. The writer clears this field
+    /// after setting [#children], so readers must read this field first.
     volatile @Nullable Node<T> onlyChild;
 
-    /// The children by level; null unless there have been several.
+    /// The children by level, or null unless the node has had several children.
     volatile @Nullable Map<String, Node<T>> children;
 
-    /// The level `+`.
+    /// The child for the level `+`.
     volatile @Nullable Node<T> plus;
 
     /// The value of the filter that ends here.
     volatile @Nullable T value;
 
-    /// The value of the filter that continues only with `#`.
+    /// The value of the filter that consists of the path to this node, followed by `#`.
     volatile @Nullable T many;
 
     Node(String level) {
@@ -66,7 +67,8 @@ public final class TopicTree<T> {
       return level.equals("+") ? plus : named(level);
     }
 
-    /// Called only by the writer. The same is true for the next two methods.
+    /// Returns the child for a level, creating it if necessary. Only the writer may call this
+    /// method and [#removeChild].
     Node<T> childOrNew(String level) {
       Node<T> child = child(level);
       if (child != null) {
@@ -89,7 +91,7 @@ public final class TopicTree<T> {
       return child;
     }
 
-    /// The child must exist.
+    /// Removes the child for a level. The child must exist.
     void removeChild(String level) {
       if (level.equals("+")) {
         plus = null;
@@ -104,7 +106,8 @@ public final class TopicTree<T> {
     }
   }
 
-  /// For all trees. Threads may race, because any string will do in any slot.
+  /// A cache of level strings that all trees share. Data races are harmless, because any string is
+  /// valid in any slot.
   private static final String[] RECENT_LEVELS = new String[1 << 12];
 
   private static final int SHARED_LENGTH_MAX = 32;
@@ -168,8 +171,9 @@ public final class TopicTree<T> {
     version.incrementAndGet();
   }
 
-  /// The filters of a fleet repeat most of their levels. These then need memory only once, and a
-  /// search finds them in the processor's cache.
+  /// Returns a cached instance of the level string if there is one. The filters of a device fleet
+  /// have most levels in common, so deduplication saves memory and lets a search find the strings
+  /// in the CPU cache.
   private static String shared(String level) {
     int slot = level.hashCode() & (RECENT_LEVELS.length - 1);
     String known = RECENT_LEVELS[slot];
@@ -184,7 +188,7 @@ public final class TopicTree<T> {
 
   /// Removes a filter, and all levels that no other filter needs.
   ///
-  /// @return its value, or null if it did not exist
+  /// @return the filter's value, or null if the filter was not in the tree
   public @Nullable T remove(String filter) {
     Levels levels = new Levels(filter);
     List<Node<T>> path = new ArrayList<>();
@@ -228,7 +232,8 @@ public final class TopicTree<T> {
     }
     Levels levels = new Levels(topic);
     boolean system = topic.startsWith("$");
-    // If a level matches by name and also by `+`, the second one waits here.
+    // If a level matches both by name and by `+`, the `+` node is pushed onto this stack and
+    // visited later.
     ArrayDeque<Node<T>> waiting = null;
     int[] waitingAt = {};
     Node<T> node = root;
@@ -312,10 +317,10 @@ public final class TopicTree<T> {
     }
   }
 
-  /// A node that [#forEach] must still visit.
+  /// A node that [#forEach] has yet to visit.
   ///
-  /// @param parentLength the length of the path to its parent, including the separator
-  /// @param level null for the root
+  /// @param parentLength the length of the path to the node's parent, including the separator
+  /// @param level the node's level, or null for the root
   private record Step<T>(Node<T> node, int parentLength, @Nullable String level) {}
 
   /// The levels of a topic or filter. They are extracted only when they are needed.
@@ -324,15 +329,15 @@ public final class TopicTree<T> {
     private String[] known = new String[8];
     private int count;
 
-    /// The start of the next level; -1 after the last one.
+    /// The start of the next level, or -1 after the last level.
     private int from;
 
     Levels(String text) {
       this.text = text;
     }
 
-    /// @param i at most one more than in all earlier calls
-    /// @return null after the last level
+    /// @param i the index of the level, at most one more than the highest index requested so far
+    /// @return the level, or null if `i` is past the last level
     @Nullable String at(int i) {
       if (i < count) {
         return known[i];

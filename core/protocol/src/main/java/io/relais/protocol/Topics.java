@@ -3,10 +3,11 @@ package io.relais.protocol;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The rules for topic names and filters [MQTT 5.0 section 4.7]. They are compared byte by byte, so
-/// upper and lower case are different [MQTT-4.7.3-4] [v3:MQTT-4.7.3-4].
+/// The rules for topic names and filters [MQTT 5.0 section 4.7]. Names and filters are compared
+/// byte by byte, so they are case-sensitive [MQTT-4.7.3-4] [v3:MQTT-4.7.3-4].
 public final class Topics {
-  /// Where a mosquitto that bridges to us says whether it is connected.
+  /// The topic on which a Mosquitto broker that bridges to this broker publishes its connection
+  /// state.
   private static final Pattern BRIDGE_STATE =
       Pattern.compile("\\$SYS/broker/connection/[^/]+/state");
 
@@ -90,8 +91,8 @@ public final class Topics {
     return levels;
   }
 
-  /// Whether a filter matches a topic. This is the simple definition. Tests compare [TopicTree]
-  /// with it.
+  /// Whether a filter matches a topic. This is the simple reference implementation, against which
+  /// tests compare [TopicTree].
   public static boolean matches(String filter, String topic) {
     String[] filterLevels = filter.split("/", -1);
     String[] given = topic.split("/", -1);
@@ -101,7 +102,7 @@ public final class Topics {
     }
     for (int i = 0; i < filterLevels.length; i++) {
       if (filterLevels[i].equals("#")) {
-        return true; // and the level above it as well
+        return true; // `#` also matches the parent level
       }
       if (i == given.length || !(filterLevels[i].equals("+") || filterLevels[i].equals(given[i]))) {
         return false;
@@ -110,8 +111,8 @@ public final class Topics {
     return filterLevels.length == given.length;
   }
 
-  /// Whether a text has no control characters and no noncharacters. The standard lets a receiver
-  /// close the connection because of them, and Mosquitto does.
+  /// Whether a string has no control characters and no Unicode noncharacters. The standard allows a
+  /// receiver to close the connection if a string contains them, and Mosquitto does so.
   public static boolean isPortable(String text) {
     for (int i = 0; i < text.length(); ) {
       int c = text.codePointAt(i);
@@ -123,7 +124,7 @@ public final class Topics {
     return true;
   }
 
-  /// The same for all texts among some properties.
+  /// Like [#isPortable(String)], but checks all strings in the properties.
   public static boolean isPortable(Properties properties) {
     for (Properties.Entry entry : properties.entries()) {
       boolean isPortable =

@@ -4,8 +4,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/// Checks and writes strings by the rules of MQTT: valid UTF-8 without surrogates and U+0000. It
-/// checks eight bytes at once while they are ASCII, because almost all topics are.
+/// Validates and encodes strings according to the MQTT rules: valid UTF-8 without surrogates and
+/// U+0000. ASCII is validated eight bytes at a time, because almost all topics are ASCII.
 final class Utf8 {
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
@@ -17,8 +17,8 @@ final class Utf8 {
   /// Returns the position of the first invalid byte, or -1 if there is none.
   static int firstBadByte(byte[] a, int at, int end) {
     while (at < end) {
-      // This finds bytes of 0 and bytes above 127. It may also report a byte next to one of them,
-      // so the loop below checks again.
+      // Skips eight bytes at a time until a word contains a zero byte or a byte above 127. The test
+      // may also flag a neighbor of such a byte, so the code below checks character by character.
       while (at + Long.BYTES <= end) {
         long eight = (long) LONGS.get(a, at);
         if (((eight | (eight - ONES)) & HIGH_BITS) != 0) {
@@ -38,8 +38,8 @@ final class Utf8 {
     return -1;
   }
 
-  /// Returns the position of the first `+` or `#`, or -1 if there is none. In UTF-8, the bytes of
-  /// other characters are never equal to them.
+  /// Returns the position of the first `+` or `#`, or -1 if there is none. In UTF-8, these two
+  /// bytes never occur inside another character.
   static int firstWildcard(byte[] a, int at, int end) {
     for (int i = at; i < end; i++) {
       if (a[i] == '+' || a[i] == '#') {
@@ -57,7 +57,7 @@ final class Utf8 {
     }
     first &= 0xFF;
     if (first < 0xC2) {
-      return 0; // a continuation byte, or a longer form of an ASCII character
+      return 0; // a continuation byte, or an overlong encoding of an ASCII character
     }
     if (first < 0xE0) {
       return continues(a, at + 1, end, 0x80, 0xBF) ? 2 : 0;
@@ -81,9 +81,9 @@ final class Utf8 {
     return at < end && (a[at] & 0xFF) >= low && (a[at] & 0xFF) <= high;
   }
 
-  /// Returns the length of a string in UTF-8.
+  /// Returns the length of a string in UTF-8 bytes.
   ///
-  /// @throws IllegalArgumentException if it contains half of a surrogate pair
+  /// @throws IllegalArgumentException if the string contains an unpaired surrogate
   static int length(String text) {
     int bytes = 0;
     for (int i = 0; i < text.length(); i++) {
@@ -108,7 +108,8 @@ final class Utf8 {
     return bytes;
   }
 
-  /// Writes a string with a known [#length(String)], and returns the position after it.
+  /// Writes a string as UTF-8, and returns the position after it. The caller must already have
+  /// computed its [#length(String)].
   static int write(String text, byte[] out, int at) {
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);

@@ -2,10 +2,10 @@ package io.relais.protocol;
 
 import java.util.Random;
 
-/// Property tests: the same body over many random cases. Each case has a seed of its own, printed
-/// when it fails; `-Drelais.seed=<seed>` makes it the first case of the next run.
+/// Runs a property test: the same check on many random cases. Each case has its own seed, which is
+/// printed if the case fails. Pass `-Drelais.seed=<seed>` to start the next run with that case.
 public final class Cases {
-  /// What is to hold for any source of randomness.
+  /// A check that must pass for any source of randomness.
   @FunctionalInterface
   public interface Body {
     void check(Random random) throws Exception;

@@ -36,7 +36,7 @@ class CodecPropertiesTest {
           byte[] bytes = new byte[2 + random.nextInt(60)];
           random.nextBytes(bytes);
           bytes[1] = (byte) (bytes.length - 2);
-          if (random.nextInt(4) > 0) { // a header that says something
+          if (random.nextInt(4) > 0) { // usually use a valid first byte
             PacketType type = RandomPackets.oneOf(random, PacketType.values());
             bytes[0] = (byte) type.headerByte();
           }
@@ -79,13 +79,15 @@ class CodecPropertiesTest {
       }
     }
     if (bytes.length > 1 && bytes.length < 0x80 && random.nextBoolean()) {
-      bytes[1] = (byte) (bytes.length - 2); // so that more than the frame is looked at
+      // fix the remaining length, so that decoding gets past the frame check
+      bytes[1] = (byte) (bytes.length - 2);
     }
     return bytes;
   }
 
-  /// Also that nothing outside of the packet is read: around it stands what would be refused, once,
-  /// and what would be taken, another time.
+  /// Checks that the packet decoder and the views give the same result, and that an accepted packet
+  /// survives a round trip. Also checks that bytes outside the packet have no effect, by
+  /// surrounding the packet with a random filler byte.
   private static void checkAnswers(Random random, byte[] bytes) {
     ProtocolVersion v = RandomPackets.oneOf(random, ProtocolVersion.values());
     Sender from = RandomPackets.oneOf(random, Sender.values());
@@ -106,7 +108,8 @@ class CodecPropertiesTest {
     }
   }
 
-  /// The packet, or the reason and the sentence of its refusal.
+  /// Returns the decoded packet, or the reason code and the error message if the packet is
+  /// malformed.
   private static Object record(ProtocolVersion v, Sender from, byte[] a, int at, int end) {
     try {
       return PacketDecoder.decode(v, from, a, at, end);

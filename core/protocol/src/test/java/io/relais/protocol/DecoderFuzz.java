@@ -1,11 +1,11 @@
 package io.relais.protocol;
 
-/// The fuzz target of the decoder, in the form that Jazzer takes: the first byte picks version and
-/// sender, the rest is the packet. Anything but a packet or a [MalformedPacket] is a finding, and
-/// so is a packet that does not survive the round trip.
+/// The Jazzer fuzz target for the decoder. The first byte of the input selects the protocol version
+/// and the sender, and the rest is the packet. Any outcome other than a packet or a
+/// [MalformedPacket] is a finding, and so is a packet that does not survive a round trip.
 ///
-/// [DecoderFuzzTest] runs it over its seeds with every build. `testing/system-tests/fuzz decoder`
-/// searches on from there.
+/// [DecoderFuzzTest] runs this target on its seeds in every build. `testing/system-tests/fuzz
+/// decoder` starts from those seeds and searches for new findings.
 public final class DecoderFuzz {
   private DecoderFuzz() {}
 
@@ -37,7 +37,7 @@ public final class DecoderFuzz {
     }
   }
 
-  /// The input that makes the target decode this packet.
+  /// Returns the fuzzer input that makes the target decode `packet`.
   static byte[] input(ProtocolVersion v, Sender from, byte[] packet) {
     byte[] input = new byte[1 + packet.length];
     input[0] = (byte) ((v.level() - 3) << 1 | (from == Sender.CLIENT ? 0 : 1));

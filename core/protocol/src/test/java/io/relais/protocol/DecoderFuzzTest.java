@@ -2,7 +2,7 @@ package io.relais.protocol;
 
 import java.util.List;
 
-/// Runs [DecoderFuzz]. Its seeds are the rows of the table of packets.
+/// Runs [DecoderFuzz], with the rows of [PacketVectors] as seeds.
 class DecoderFuzzTest implements FuzzTarget {
   @Override
   public List<byte[]> seeds() {

@@ -18,17 +18,17 @@ import java.util.stream.Stream;
 
 /// The inputs of a [FuzzTarget].
 ///
-/// In an input, `<<3*ab>>` stands for `ababab`. A fuzzer changes a few bytes at a time, so without
-/// this it would never reach deep nesting, limits, or work that grows with the square of the size.
+/// In an input, `<<3*ab>>` stands for `ababab`. A fuzzer changes only a few bytes at a time, so
+/// without this notation it would never reach deep nesting, size limits or quadratic behaviour.
 ///
-/// Limits: repetitions make an input no longer than [#BYTES_MAX].
+/// Limits: repetitions expand an input to at most [#BYTES_MAX] bytes.
 public final class FuzzInputs {
   private static final int BYTES_MAX = 300_000;
   private static final Pattern REPETITION = Pattern.compile("(?s)<<(\\d{1,6})\\*(.{1,200}?)>>");
 
   private FuzzInputs() {}
 
-  /// The seeds and the findings of earlier searches, by name.
+  /// Returns the target's seeds and the findings of earlier fuzzing runs, keyed by name.
   static Map<String, byte[]> known(FuzzTarget target) throws Exception {
     Map<String, byte[]> inputs = new LinkedHashMap<>();
     for (byte[] seed : target.seeds()) {
@@ -65,15 +65,15 @@ public final class FuzzInputs {
     return expanded.append(text, at, text.length()).toString().getBytes(ISO_8859_1);
   }
 
-  /// Parses pieces of an input, in the order in which a network delivers them.
+  /// A parser that receives its input in consecutive pieces, as it would from a network.
   @FunctionalInterface
   public interface Incremental {
-    /// @return what the parser made of them
+    /// Parses the pieces in order and returns a description of the result.
     String outcome(List<byte[]> pieces) throws Exception;
   }
 
-  /// Parses the input at once, byte by byte, and in irregular pieces. It is a finding if the
-  /// outcomes differ.
+  /// Parses the input in one piece, byte by byte, and in pieces of random sizes. Throws an
+  /// `AssertionError` if the outcomes differ.
   public static void inPieces(byte[] input, Incremental parser) throws Exception {
     String whole = parser.outcome(input.length == 0 ? List.of() : List.of(input));
     for (int pieceBytesMax : new int[] {1, 16 + input.length / 8}) {

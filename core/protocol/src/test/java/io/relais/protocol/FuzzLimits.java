@@ -4,16 +4,18 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.function.LongSupplier;
 
-/// Runs a [FuzzTarget], and fails if it needs more than the size of its input explains.
+/// Runs a [FuzzTarget], and fails if the target uses more memory or time than the size of its input
+/// justifies.
 ///
-/// Allocation counts garbage too. Time is that of the thread on a CPU, so a busy machine causes no
-/// findings.
+/// The memory limit counts all allocations, including garbage. The time limit counts the thread's
+/// CPU time, so a busy machine does not cause false findings.
 final class FuzzLimits {
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final Limit ALLOCATION =
       new Limit("bytes of memory", THREADS::getCurrentThreadAllocatedBytes, 32 << 20, 2_048);
 
-  /// Jazzer's hooks allocate too: up to fifty times as much as the parser.
+  /// The allocation limit under Jazzer, whose instrumentation allocates up to fifty times as much
+  /// as the parser itself.
   private static final Limit WATCHED_ALLOCATION =
       new Limit("bytes of memory", THREADS::getCurrentThreadAllocatedBytes, 32 << 20, 50_000);
 
@@ -24,7 +26,7 @@ final class FuzzLimits {
 
   private FuzzLimits() {}
 
-  /// Without the limit for time: no test fails because something was slow.
+  /// Runs a known input without the time limit, so that no test fails because of slowness.
   static void replay(FuzzTarget target, byte[] input) throws Exception {
     run(target, FuzzInputs.expanded(input), ALLOCATION);
   }
@@ -43,7 +45,8 @@ final class FuzzLimits {
     }
   }
 
-  /// @return empty if the target stays within all limits
+  /// Runs the target once and describes the first limit that it exceeded. Returns an empty string
+  /// if the target stayed within all limits.
   private static String excess(FuzzTarget target, byte[] input, Limit[] limits) throws Exception {
     long[] before = new long[limits.length];
     for (int i = 0; i < limits.length; i++) {

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A [FuzzTarget] in the form that Jazzer takes. `testing/system-tests/fuzz` starts it in the
-/// folder of the target's module.
+/// Adapts a [FuzzTarget] to Jazzer. `testing/system-tests/fuzz` starts this class in the directory
+/// of the target's module.
 ///
 /// Owner: Jazzer's thread.
 public final class FuzzSearch {
@@ -16,9 +16,10 @@ public final class FuzzSearch {
 
   private FuzzSearch() {}
 
-  /// Writes the known inputs, which Jazzer reads afterwards.
+  /// Creates the target and writes its known inputs to the seed directory, which Jazzer reads
+  /// afterwards.
   ///
-  /// @param arguments the class of the target, and its name
+  /// @param arguments the target's class name, followed by the target's name
   public static void fuzzerInitialize(String[] arguments) throws Exception {
     var constructor = Class.forName(arguments[0]).getDeclaredConstructor();
     constructor.setAccessible(true);

@@ -219,7 +219,7 @@ class PacketDecoderTest {
     long allocated = 0;
 
     for (int i = 0; i < 20_000; i++) {
-      if (i == 10_000) { // classes are loaded by then
+      if (i == 10_000) { // measure only after the warm-up has loaded all classes
         allocated = thread.getCurrentThreadAllocatedBytes();
       }
       int end = PacketDecoder.frameLength(MQTT_5, publish, 0, publish.length, 1000);

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// How tests write a packet down in one line, so that it can be compared and read: `PUBLISH q1 id=7
-/// a/b "x" topic-alias=3`. Nothing of the packet is left out.
+/// A one-line notation for packets that tests can compare and people can read, for example `PUBLISH
+/// q1 id=7 a/b "x" topic-alias=3`. The notation includes every field of the packet.
 public final class PacketNotation {
   private PacketNotation() {}
 
@@ -130,7 +130,7 @@ public final class PacketNotation {
     return " 0x%02X".formatted(code);
   }
 
-  /// Bare where nothing in it could be mistaken.
+  /// Returns the string without quotes if that is unambiguous, and quoted otherwise.
   private static String word(String text) {
     boolean bare = !text.isEmpty() && text.chars().noneMatch(c -> c == ' ' || c == '"');
     return bare && quoted(text).length() == text.length() + 2 ? text : quoted(text);

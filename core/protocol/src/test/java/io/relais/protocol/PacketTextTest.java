@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What operators see of packets.
+/// Tests the packet descriptions that operators see.
 class PacketTextTest {
   private static final byte[] SECRET = "secret".getBytes(StandardCharsets.UTF_8);
 

@@ -15,19 +15,21 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The table of packets as bytes in `vectors.txt`, which says in its head how it is written. One
-/// table for all who decode, encode or serve.
+/// The test vectors in `vectors.txt`, a table of encoded packets whose header explains the format.
+/// Decoder, encoder and broker tests all use this table.
 public final class PacketVectors {
-  /// What the decoder makes of the bytes.
+  /// The expected result of decoding a vector's bytes.
   public sealed interface Outcome {
-    /// @param text in [PacketNotation]
-    /// @param canonical the encoder writes the same bytes
+    /// The decoder accepts the bytes.
+    ///
+    /// @param text the decoded packet in [PacketNotation]
+    /// @param canonical whether encoding the decoded packet produces the same bytes
     record Accepted(String text, boolean canonical) implements Outcome {}
 
     record Refused(ReasonCode reason) implements Outcome {}
   }
 
-  /// One row, for one of its versions.
+  /// One row of the table, for one of the protocol versions that the row lists.
   public record Vector(
       int line, ProtocolVersion version, Sender sender, byte[] bytes, Outcome outcome) {
     @Override

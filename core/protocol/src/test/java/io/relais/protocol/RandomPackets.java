@@ -8,10 +8,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes packets that are allowed in a version and from a sender, of any type and with any of the
-/// properties that may stand in them.
+/// Generates random packets that are valid for a protocol version and a sender. The packets can
+/// have any type and any of the properties that the type allows.
 ///
-/// Owner: the test that made it.
+/// Owner: the test that created it.
 public final class RandomPackets {
   private static final String[] CHARACTERS = {
     "a", "b", "Z", "0", "/", "$", " ", "é", "\u07FF", "日", "\uFEFF", "\uFFFF", "😀"
@@ -40,7 +40,8 @@ public final class RandomPackets {
     }
   }
 
-  /// Null where this sender sends none in this version.
+  /// Returns a random packet of the given type, or null if this sender never sends that type in
+  /// this protocol version.
   private @Nullable Packet of(PacketType type) {
     boolean client = sender == Sender.CLIENT;
     return switch (type) {

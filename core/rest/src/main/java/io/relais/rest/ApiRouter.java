@@ -27,12 +27,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles all requests below `/api/v1`, and those of each [ForeignEndpoint]. It checks the caller,
-/// finds the operation, reads the body and sends the response. It also turns errors into responses.
+/// Handles all requests below `/api/v1`, and all requests for a [ForeignEndpoint]. It checks the
+/// caller, finds the operation, reads the body and sends the response. It also turns errors into
+/// responses.
 ///
-/// Owner: each request has a virtual thread. Limits: [#BODY_BYTES_MAX] for bodies, and
-/// [#OPEN_BODY_BYTES_MAX] without a token. Bodies above [#SMALL_BYTES_MAX] share
-/// [#LARGE_BYTES_MAX]. For answers, see [JsonResponses].
+/// Owner: each request runs on its own virtual thread. Limits: [#BODY_BYTES_MAX] for request
+/// bodies, and [#OPEN_BODY_BYTES_MAX] for endpoints that need no token. Bodies larger than
+/// [#SMALL_BYTES_MAX] share a budget of [#LARGE_BYTES_MAX]. For the limits on responses, see
+/// [JsonResponses].
 public final class ApiRouter implements WebServer.Handler {
   static final int BODY_BYTES_MAX = 1 << 20;
 
@@ -41,7 +43,7 @@ public final class ApiRouter implements WebServer.Handler {
   /// The limit for bodies of requests that need no token.
   private static final int OPEN_BODY_BYTES_MAX = 8 << 10;
 
-  /// Larger bodies share a common limit.
+  /// Bodies larger than this share the budget of [#LARGE_BYTES_MAX].
   private static final int SMALL_BYTES_MAX = 64 << 10;
 
   static final int LARGE_BYTES_MAX = 32 << 20;
@@ -59,7 +61,8 @@ public final class ApiRouter implements WebServer.Handler {
   private final ByteBudget largeBodies = new ByteBudget(LARGE_BYTES_MAX);
   private final JsonResponses answers;
 
-  /// @param callers finds whose token it is; null: it is unknown or has expired
+  /// @param callers looks up the caller for a token, and returns null if the token is unknown or
+  ///   has expired
   public ApiRouter(
       Operations operations,
       CallForwarder nodes,
@@ -98,11 +101,11 @@ public final class ApiRouter implements WebServer.Handler {
       }
       fail(exchange, e, foreign);
     } catch (IOException e) {
-      throw e; // the client went away
+      throw e; // the client has disconnected
     } catch (RejectedExecutionException | InterruptedException e) {
       LOG.debug("The node stopped before it responded to a request: {}", e.toString());
     } catch (Exception e) {
-      // Without the query, which can contain an API key.
+      // The query string is not logged, because it can contain an API key.
       LOG.error(
           "{} {} failed", exchange.getRequestMethod(), exchange.getRequestURI().getRawPath(), e);
       fail(exchange, ApiException.internal(), foreign);
@@ -183,7 +186,8 @@ public final class ApiRouter implements WebServer.Handler {
         exchange,
         operation.status(),
         caller == null ? "" : caller.name(),
-        // The list of nodes is short, and may wait for one that hangs.
+        // The list of nodes does not count as a large response: it is short, and its handler may
+        // wait for an unresponsive node.
         operation.result() instanceof Operation.Result.Many(Class<?> type) && type != Node.class,
         () -> nodes.handle(operation, call));
   }
@@ -248,11 +252,12 @@ public final class ApiRouter implements WebServer.Handler {
             call, exchange.getRequestMethod().equals("POST"), parameters, data));
   }
 
-  /// The decoded parts of the path.
+  /// Returns the decoded segments of the path.
   private static List<String> segments(String rawPath) {
     List<String> segments = new ArrayList<>();
     for (String part : rawPath.substring(1).split("/", -1)) {
-      // Browsers take . and .. out of a path, however they are encoded. So these come as =. and =..
+      // Browsers remove the segments "." and ".." from a path, however they are encoded, so clients
+      // send them as "=." and "=..".
       segments.add(
           part.equals("=.") || part.equals("=..")
               ? part.substring(1)
@@ -302,12 +307,14 @@ public final class ApiRouter implements WebServer.Handler {
     caller.needs(needed, operation.scope());
   }
 
-  /// Whether the path belongs to the session. Paths below `/api/v1/sessions` do not.
+  /// Whether the path is an endpoint for the caller's own session. Paths below `/api/v1/sessions`
+  /// are not.
   private static boolean isOfTheSession(String path) {
     return path.equals("/api/v1/session") || path.startsWith("/api/v1/session/");
   }
 
-  /// Whether the caller would still be allowed to make this request. Streams ask this.
+  /// Whether the caller would still be allowed to make this request. Open streams check this
+  /// periodically.
   private boolean stillMay(Operation operation, Exchange exchange) {
     if (operation.role() == null) {
       return true;
@@ -315,7 +322,7 @@ public final class ApiRouter implements WebServer.Handler {
     try {
       authorize(operation, authenticator.authenticate(exchange, operation.acceptsBasic()));
       return true;
-    } catch (ApiException e) { // its reason was for a request
+    } catch (ApiException e) { // the error message is meant for a new request, so it is discarded
       return false;
     }
   }
@@ -326,7 +333,9 @@ public final class ApiRouter implements WebServer.Handler {
 
   // ---- bodies
 
-  /// @return the bytes to give back to [#largeBodies] after the request
+  /// Reserves memory for the request body if it is large.
+  ///
+  /// @return the number of bytes to give back to [#largeBodies] after the request
   private long reserveBody(Exchange exchange, int maxBytes) {
     long bytes = announced(exchange, maxBytes);
     if (bytes <= SMALL_BYTES_MAX) {
@@ -338,15 +347,15 @@ public final class ApiRouter implements WebServer.Handler {
     return bytes;
   }
 
-  /// The expected size of the body.
+  /// Returns the expected size of the body.
   ///
-  /// @throws Failure if it is too large
+  /// @throws LimitException if the body is too large
   private static long announced(Exchange exchange, int maxBytes) {
     String length = exchange.getRequestHeaders().getFirst("Content-Length");
     if (length == null) {
       return exchange.getRequestHeaders().containsKey("Transfer-Encoding") ? maxBytes : 0;
     }
-    long announced = Long.parseLong(length); // the server has looked at it
+    long announced = Long.parseLong(length); // the server has already validated the header
     if (announced > maxBytes) {
       throw LimitException.tooLarge(maxBytes);
     }
@@ -361,9 +370,10 @@ public final class ApiRouter implements WebServer.Handler {
     return body;
   }
 
-  // ---- answers
+  // ---- responses
 
-  /// Sets security headers for every answer: do not cache it, and do not guess its type.
+  /// Sets the security headers that every response has. They forbid caching and content type
+  /// sniffing.
   public static void protect(Exchange exchange) {
     exchange.getResponseHeaders().set("Cache-Control", "no-store");
     exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
@@ -376,7 +386,7 @@ public final class ApiRouter implements WebServer.Handler {
   private static void fail(
       Exchange exchange, ApiException failure, @Nullable ForeignEndpoint foreign) {
     if (exchange.getResponseCode() >= 0) {
-      return; // the answer has begun: its end is all that is left to say
+      return; // the response has already started, so the error can no longer be sent
     }
     failure.headers().forEach(exchange.getResponseHeaders()::add);
     try {
@@ -394,7 +404,7 @@ public final class ApiRouter implements WebServer.Handler {
     }
   }
 
-  /// Sends a small answer.
+  /// Sends a small response.
   public static void send(Exchange exchange, int status, Object content, String type)
       throws IOException {
     byte[] bytes = content instanceof byte[] ready ? ready : Json.MAPPER.writeValueAsBytes(content);
@@ -409,8 +419,9 @@ public final class ApiRouter implements WebServer.Handler {
     }
   }
 
-  /// The token in the header `Authorization: Bearer`; null if it is missing. A browser cannot set
-  /// that header for a WebSocket, so it offers the token as the subprotocol `bearer.TOKEN`.
+  /// Returns the token from the `Authorization: Bearer` header, or null if the request has no
+  /// token. A browser cannot set that header for a WebSocket, so the token is also accepted as the
+  /// subprotocol `bearer.TOKEN`.
   public static @Nullable String bearerToken(Exchange exchange) {
     String header = exchange.getRequestHeaders().getFirst("Authorization");
     if (header != null && header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {

@@ -13,16 +13,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Records all changes through the API: who changed something, from where, and the values before
-/// and after.
+/// Records all changes made through the API: who changed something, from where, and the values
+/// before and after.
 ///
-/// Owner: any thread. The entries are in the state. Limits: the newest [#KEPT_MAX] entries, or
-/// fewer if they are large. Values have at most [#SIDE_CHARS_MAX] characters.
+/// Owner: any thread. The entries are stored in the state. Limits: the newest [#KEPT_MAX] entries,
+/// or fewer if they are large. Values have at most [#SIDE_CHARS_MAX] characters.
 public final class AuditLog {
   static final int KEPT_MAX = 10_000;
   static final int SIDE_CHARS_MAX = 8_192;
   private static final int PATH_CHARS_MAX = 1_024;
-  private static final int WAITING_MAX = 1_000; // for a majority
+  private static final int WAITING_MAX = 1_000; // entries that are waiting for a quorum
 
   private final DocumentCollection<AuditEntry> shelf;
   private final Administration broker;
@@ -35,8 +35,10 @@ public final class AuditLog {
     this.ids = new TimeIds("%019d", broker.store());
   }
 
-  /// @param before the old value without secrets; null: there was none
-  /// @param after the new value without secrets; null: it was removed
+  /// Records a change made through the API.
+  ///
+  /// @param before the old value without secrets, or null if there was none
+  /// @param after the new value without secrets, or null if the value was removed
   public void note(Call call, @Nullable Object before, @Nullable Object after) {
     note(
         call.caller().name(),
@@ -46,7 +48,7 @@ public final class AuditLog {
         after);
   }
 
-  /// Notes a change that somebody has made with a command on the machine of this node.
+  /// Records a change that was made from the command line on this node's machine.
   public void noteCommand(String command, Object after) {
     note("command line", broker.store().node(), command, null, after);
   }
@@ -66,7 +68,8 @@ public final class AuditLog {
     shelf.dropOldest(KEPT_MAX);
   }
 
-  /// Downloads must work without a majority, above all that of a backup.
+  /// Submits an entry without waiting until it is stored. Downloads, especially of a backup, must
+  /// work without a quorum.
   private void noteLater(String id, AuditEntry entry) {
     if (waiting.incrementAndGet() > WAITING_MAX) {
       throw ApiException.noQuorum(

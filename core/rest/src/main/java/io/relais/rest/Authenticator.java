@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the caller of a request from its `Authorization` header.
+/// Identifies the caller of a request from its `Authorization` header.
 ///
-/// A browser remembers Basic credentials, and sends them even if another website causes the
+/// A browser remembers Basic credentials, and sends them even if another website triggers the
 /// request. So only a few endpoints accept them, and never in a cross-site request.
 ///
 /// Owner: any thread.
@@ -23,7 +23,8 @@ final class Authenticator {
 
   private final Function<String, @Nullable Caller> callers;
 
-  /// @param callers returns null for a token that is unknown or has expired
+  /// @param callers looks up the caller for a token, and returns null if the token is unknown or
+  ///   has expired
   Authenticator(Function<String, @Nullable Caller> callers) {
     this.callers = callers;
   }
@@ -47,10 +48,11 @@ final class Authenticator {
     return caller;
   }
 
-  /// Also accepts the two further ways in which InfluxDB clients send an API key: the scheme
-  /// `Token`, and the parameter `p`.
+  /// Like [#authenticate], but also accepts the two other ways in which InfluxDB clients send an
+  /// API key: the `Token` scheme and the `p` parameter.
   ///
-  /// @param urlScopes the scopes that a key may have if it is in the URL, where proxies can log it
+  /// @param urlScopes the only scopes that an API key may have if it is sent in the URL, where
+  ///   proxies can log it
   /// @throws ApiException if the credentials are missing or wrong
   Caller authenticateForeign(Exchange exchange, Set<String> urlScopes) {
     String header = exchange.getRequestHeaders().getFirst("Authorization");

@@ -7,16 +7,17 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 
-/// Makes the secrets of sessions and API keys. Only their hashes are stored.
+/// Generates the secrets of sessions and API keys. Only their hashes are stored.
 public final class BearerTokens {
-  /// For each person. A new session then ends the oldest.
+  /// The maximum number of sessions per person. At this limit, a new session ends the oldest
+  /// session.
   public static final int SESSIONS_MAX = 50;
 
   private static final SecureRandom RANDOM = new SecureRandom();
 
   private BearerTokens() {}
 
-  /// 256 bits, in base64url.
+  /// Returns 256 random bits, encoded as Base64url.
   public static String random() {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(randomBytes(32));
   }

@@ -34,7 +34,9 @@ public final class BodyErrors {
     };
   }
 
-  /// @return null if it is not a basic JSON type
+  /// Describes the JSON value that a Java type expects, for an error message.
+  ///
+  /// @return the description, or null if the type is not a basic JSON type
   private static @Nullable String expected(@Nullable Class<?> type) {
     if (type == null) {
       return null;
@@ -79,7 +81,8 @@ public final class BodyErrors {
     return field.isEmpty() ? "body" : field.toString();
   }
 
-  /// Only the first line, without names of Java classes.
+  /// Returns the first line of a message, with qualified Java class names shortened to simple
+  /// names.
   static String firstLine(String message) {
     int end = message.indexOf('\n');
     String line = end < 0 ? message : message.substring(0, end);

@@ -25,9 +25,9 @@ public final class Call {
   /// Joins the values of a parameter that appears several times.
   static final String SEPARATOR = "\0";
 
-  /// Where a call comes from, for the audit log.
+  /// The origin of a request, for the audit log.
   ///
-  /// @param address of the client
+  /// @param address the address of the client
   record Origin(String method, String path, String address) {}
 
   private final @Nullable Exchange exchange;
@@ -39,7 +39,7 @@ public final class Call {
   private final BooleanSupplier holds;
   private List<String> edited = List.of();
 
-  /// @param stillAuthorized whether the caller would still be allowed to make this request
+  /// @param stillAuthorized checks whether the caller would still be allowed to make this request
   Call(
       Exchange exchange,
       Map<String, String> path,
@@ -60,7 +60,7 @@ public final class Call {
         stillAuthorized);
   }
 
-  /// A call that another node has passed on.
+  /// Creates a call for a request that another node has forwarded.
   Call(
       Origin origin,
       Map<String, String> path,
@@ -127,7 +127,7 @@ public final class Call {
     return caller;
   }
 
-  /// A value from the path.
+  /// Returns the value of a path parameter.
   public String path(String name) {
     String value = path.get(name);
     if (value == null) {
@@ -168,13 +168,14 @@ public final class Call {
         return value;
       }
     } catch (NumberFormatException e) {
-      // said below
+      // reported by the throw below
     }
     throw ApiException.invalid(
         name, "is '%s', but must be a number from %d to %d".formatted(text, min, max));
   }
 
-  /// A constant, written in lower case with hyphens; null: the parameter is missing.
+  /// Returns the enum constant that a parameter names in lower case with hyphens, or null if the
+  /// parameter is missing.
   public <E extends Enum<E>> @Nullable E choice(String name, Class<E> type) {
     String text = query.get(name);
     if (text == null) {
@@ -207,7 +208,7 @@ public final class Call {
     return number("limit", LIMIT, 1, LIMIT_MAX);
   }
 
-  /// The position in the list that the cursor contains; null: the first page.
+  /// Returns the list position that the `cursor` parameter encodes, or null for the first page.
   public @Nullable String cursor() {
     String text = query.get("cursor");
     if (text == null) {
@@ -221,9 +222,9 @@ public final class Call {
     }
   }
 
-  /// The same for lists that are sorted by number.
+  /// Like [#cursor()], but for lists that are sorted by number.
   ///
-  /// @param defaultValue the start of the first page
+  /// @param defaultValue the position at which the first page starts
   public long cursor(long defaultValue) {
     String text = cursor();
     try {
@@ -233,8 +234,8 @@ public final class Call {
     }
   }
 
-  /// Matches texts that contain the value of a parameter, ignoring case. Without the parameter, it
-  /// matches everything.
+  /// Returns a predicate that matches strings that contain the value of a parameter, ignoring case.
+  /// If the parameter is missing, the predicate matches everything.
   public Predicate<String> holding(String parameter) {
     String text = query(parameter);
     if (text == null || text.isEmpty()) {
@@ -275,7 +276,7 @@ public final class Call {
     return origin.address;
   }
 
-  /// Names the entries that this call has changed, see [Operations.Draft#editsEntries].
+  /// Records which entries this request has changed, see [Operations.Draft#editsEntries].
   public void noteEdited(List<String> entries) {
     edited = List.copyOf(entries);
   }

@@ -13,13 +13,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Lets each node of a cluster answer for all: it passes calls on to the node that knows the
-/// answer, or merges the answers of all nodes. The [NodeScope] of an operation says which.
+/// Lets any node respond for the whole cluster, by forwarding a request to the node that can handle
+/// it or by merging the responses of all nodes. The operation's [NodeScope] determines which is
+/// done.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread that may block.
 public final class CallForwarder {
 
-  /// A call for another node. The node that got it from the client has checked the caller's rights.
+  /// A request that is forwarded to another node. The node that received it from the client has
+  /// already checked the caller's permissions.
   record Passed(
       Call.Origin origin,
       String operation,
@@ -43,7 +45,7 @@ public final class CallForwarder {
     this.catchUp = catchUp;
   }
 
-  /// @return the answer, as from the handler of the operation
+  /// @return the response, in the form in which the operation's handler returns it
   @Nullable Object handle(Operation operation, Call call) throws Exception {
     if (broker.store().isShared() && operation.role() != null) {
       call.exchange().getResponseHeaders().set(ApiClient.NODE_HEADER, questions.self());
@@ -92,7 +94,7 @@ public final class CallForwarder {
     };
   }
 
-  /// @param node null: this one
+  /// @param node the node that handles the request, or null for this node
   private @Nullable Object handleOn(@Nullable String node, Operation operation, Call call)
       throws Exception {
     if (node == null || node.equals(questions.self())) {
@@ -106,7 +108,8 @@ public final class CallForwarder {
     }
   }
 
-  /// This node goes first, so the others never get a call with mistakes.
+  /// Runs the operation on all nodes and merges the responses. This node runs it first, so the
+  /// other nodes never receive an invalid request.
   private <A> A handleEverywhere(NodeScope.Everywhere<A> all, Operation operation, Call call)
       throws Exception {
     A localResponse = Json.MAPPER.convertValue(operation.handler().handle(call), all.type());
@@ -140,15 +143,16 @@ public final class CallForwarder {
     return operation.method() + " " + operation.path().text();
   }
 
-  /// A change of users, rules or bans reaches connected clients as a task on their loop. A packet
-  /// that they send after the answer must not come before that task.
+  /// Waits until all loops have run their pending tasks. A change to users, rules or bans reaches
+  /// connected clients as a task on their loop. That task must run before any packet that a client
+  /// sends after the API response.
   private void letLoopsCatchUp() {
     for (int loop = 0; loop < broker.measurements().loops(); loop++) {
       var unused = BrokerAnswers.await(broker.measurements().reach(loop));
     }
   }
 
-  // ---- answering
+  // ---- handling forwarded requests
 
   private JsonNode answer(Passed forwarded) throws Exception {
     for (Operation operation : operations) {

@@ -6,14 +6,14 @@ import java.time.Instant;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The account or key that makes a request.
+/// The account or API key that makes a request.
 ///
-/// @param name the name of the account or key
-/// @param tokenId the ID of the session; empty for a key
+/// @param name the name of the account or API key
+/// @param tokenId the ID of the session; empty for an API key
 /// @param mustChange whether the password must be changed first
-/// @param expiresAt when the token or key expires; null: never
-/// @param scopes the scopes of the key; null: it has none, and only its role counts
-/// @param keyId null: it is not a key
+/// @param expiresAt when the token or API key expires, or null if it never does
+/// @param scopes the scopes of the API key, or null if there are none and only the role applies
+/// @param keyId the ID of the API key, or null if the caller is not an API key
 public record Caller(
     String name,
     Role role,
@@ -22,7 +22,7 @@ public record Caller(
     @Nullable Instant expiresAt,
     @Nullable Set<String> scopes,
     @Nullable String keyId) {
-  /// The start of a key's name. It cannot appear in the name of an account.
+  /// The prefix of an API key's name. It cannot appear in the name of an account.
   public static final String KEY = "key ";
 
   public static final String PAYLOADS = "subscribe:read";
@@ -31,7 +31,7 @@ public record Caller(
     scopes = scopes == null ? null : Set.copyOf(scopes);
   }
 
-  /// The name without [#KEY].
+  /// The name without the [#KEY] prefix.
   public String plainName() {
     return tokenId.isEmpty() ? name.substring(KEY.length()) : name;
   }
@@ -45,22 +45,24 @@ public record Caller(
     return scopes == null || scopes.contains(scope);
   }
 
-  /// Whether it is an operator with this scope.
+  /// Whether the caller has at least the `operator` role, and has this scope.
   public boolean maySee(String scope) {
     return role.includes(Role.OPERATOR) && hasScope(scope);
   }
 
-  /// Checks the permission to read payloads, which is the same as for subscribing.
+  /// Checks the permission to read payloads, which is the same as the permission to subscribe.
   ///
-  /// @param bytes how many bytes of each payload the caller wants
+  /// @param bytes how many bytes of each payload the caller requests
   public void needsForPayloads(int bytes) {
     if (bytes > 0) {
       needs(Role.OPERATOR, PAYLOADS);
     }
   }
 
-  /// @param scope the scope that a key with scopes needs; null: no scope is enough
-  /// @throws Failure if a permission is missing
+  /// Checks that the caller has a role and a scope.
+  ///
+  /// @param scope the scope that a scoped API key needs, or null to reject all scoped API keys
+  /// @throws ApiException if a permission is missing
   public void needs(Role role, @Nullable String scope) {
     if (!this.role.includes(role)) {
       throw ApiException.forbidden(

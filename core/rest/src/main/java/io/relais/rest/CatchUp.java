@@ -6,9 +6,9 @@ import io.relais.cluster.ClusterView;
 import io.relais.runtime.Clock;
 import java.util.concurrent.TimeUnit;
 
-/// Waits until the other nodes have applied what this one has stored.
+/// Waits until the other nodes have applied the changes that this node has stored.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread that may block.
 public final class CatchUp {
   private static final long POLL_INTERVAL_MILLIS = 2;
 
@@ -22,8 +22,9 @@ public final class CatchUp {
     applied = rpc.define("applied", Long.class, Boolean.class, this::awaitApplied);
   }
 
-  /// Behind a load balancer, the next call goes to another node. That node must know the new token
-  /// or user by then. A node that is too slow gets the change later.
+  /// Waits for the other nodes to catch up. Behind a load balancer, the next request may go to
+  /// another node, which must know the new token or user by then. A node that is too slow gets the
+  /// change later.
   public void awaitOthers() {
     ClusterView cluster = broker.store().cluster();
     if (cluster != null && cluster.hasQuorum()) {

@@ -14,15 +14,15 @@ import java.util.List;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
-/// The body of a request to a [ForeignEndpoint] that takes data. It is read and decompressed
-/// completely first, so that a truncated or oversized request changes nothing, and a slow client
-/// holds no lock.
+/// The body of a request to a [ForeignEndpoint] that takes data. The body is read and decompressed
+/// completely before it is processed, so that a truncated or oversized request changes nothing, and
+/// a slow client holds no lock.
 ///
 /// Owner: the thread of the request. Limits: [#BYTES_MAX] after decompression. Every piece after
-/// the first counts in a shared budget as it arrives, because clients that send chunks announce no
-/// size.
+/// the first is charged to a shared budget as it arrives, because a chunked request does not
+/// declare its size.
 final class DataBody implements AutoCloseable {
-  /// The default of InfluxDB.
+  /// The same as InfluxDB's default limit.
   static final int BYTES_MAX = 25_000_000;
 
   private static final int PIECE_BYTES = 64 << 10;
@@ -34,7 +34,7 @@ final class DataBody implements AutoCloseable {
     this.budget = budget;
   }
 
-  /// @param encoding the header `Content-Encoding`
+  /// @param encoding the value of the `Content-Encoding` header
   InputStream read(InputStream body, @Nullable String encoding) throws IOException {
     if (encoding == null || encoding.equalsIgnoreCase("identity")) {
       return readPieces(body);
@@ -57,7 +57,8 @@ final class DataBody implements AutoCloseable {
         piece.length > 0;
         piece = source.readNBytes(PIECE_BYTES)) {
       length += piece.length;
-      // A body that needs more than the whole budget must not be told to try again.
+      // A body that exceeds the whole budget is rejected as too large, because a retry could never
+      // succeed.
       if (length > BYTES_MAX || taken + piece.length > ApiRouter.LARGE_BYTES_MAX) {
         throw LimitException.tooLarge(BYTES_MAX);
       }

@@ -15,9 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// Sends server-sent events to a caller, until it disconnects or its token or key expires.
+/// Sends server-sent events to a caller, until the caller disconnects or its token or API key
+/// expires.
 ///
-/// Owner: the virtual thread of the call.
+/// Owner: the virtual thread of the request.
 public final class EventStream implements AutoCloseable {
   /// How long a stream waits for an event before it checks whether it should end.
   public static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -25,7 +26,8 @@ public final class EventStream implements AutoCloseable {
   private static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
   private static final long SIGN_OF_LIFE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-  /// Limits the number of open streams. One account or key may use a quarter of them.
+  /// Limits the number of open streams. A single account or API key may use at most a quarter of
+  /// the slots.
   public static final class Slots {
     private final int most;
     private final String what;
@@ -33,14 +35,17 @@ public final class EventStream implements AutoCloseable {
     private final AtomicInteger taken = new AtomicInteger();
     private final Map<String, Integer> byCaller = new ConcurrentHashMap<>();
 
-    /// @param errorSuffix the end of the error message, for example `streams are open already`
+    /// @param errorSuffix the text that follows the limit in the error message, for example
+    ///   `streams are open already`
     public Slots(int maxStreams, String errorSuffix) {
       this.most = maxStreams;
       this.what = errorSuffix;
       this.ofCallerMax = maxStreams / 4;
     }
 
-    /// @throws Failure if there are too many streams
+    /// Takes a slot for a new stream.
+    ///
+    /// @throws ApiException if there are too many streams
     public Place take(Call call) {
       String caller = call.caller().name();
       if (byCaller.merge(caller, 1, Integer::sum) > ofCallerMax) {
@@ -68,7 +73,7 @@ public final class EventStream implements AutoCloseable {
     }
   }
 
-  /// Close it to release the place.
+  /// An occupied slot. Closing it releases the slot.
   public interface Place extends AutoCloseable {
     @Override
     void close();
@@ -86,19 +91,22 @@ public final class EventStream implements AutoCloseable {
     this.out = out;
   }
 
+  /// Sends the response headers and opens the stream.
+  ///
   /// @param comment the first line of the stream
   public static EventStream begin(Call call, String comment) throws IOException {
     Exchange exchange = call.exchange();
     exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
-    exchange.getResponseHeaders().set("X-Accel-Buffering", "no"); // nginx would hold events back
+    // otherwise, nginx buffers the events
+    exchange.getResponseHeaders().set("X-Accel-Buffering", "no");
     exchange.sendResponseHeaders(200, 0);
     var stream = new EventStream(call, exchange.getResponseBody());
     stream.comment(comment.replaceAll("[\\r\\n]", " "));
     return stream;
   }
 
-  /// Whether the caller may still receive events. Call this after each check for new ones. At the
-  /// end of the stream, it sends the reason.
+  /// Whether the caller may still receive events. Call this after each poll for new events. If the
+  /// caller has lost access, this method sends an `end` event with the reason.
   public boolean goesOn() throws IOException {
     long now = System.nanoTime();
     if (now - askedNanos >= ASK_AGAIN_NANOS) {
@@ -118,16 +126,18 @@ public final class EventStream implements AutoCloseable {
     return !Thread.currentThread().isInterrupted();
   }
 
-  /// Writes an event. It is sent with [#flush].
+  /// Writes an event to the buffer. Call [#flush] to send it.
   ///
-  /// @param data is written as JSON
+  /// @param data the event data, which is written as JSON
   public void send(String event, Object data) throws IOException {
     String json = Json.MAPPER.writeValueAsString(data);
     out.write(("event: " + event + "\ndata: " + json + "\n\n").getBytes(UTF_8));
     toldNanos = System.nanoTime();
   }
 
-  /// @param totalDropped the number of dropped events since the start of the stream
+  /// Sends a `dropped` event if more events have been dropped since the last report.
+  ///
+  /// @param totalDropped the total number of dropped events since the start of the stream
   public void reportDropped(long totalDropped) throws IOException {
     if (totalDropped > toldDropped) {
       send("dropped", Map.of("dropped", totalDropped - toldDropped));
@@ -135,9 +145,9 @@ public final class EventStream implements AutoCloseable {
     }
   }
 
-  /// Sends an event if other nodes are missing than before.
+  /// Sends a `missing` event if the list of missing nodes has changed.
   ///
-  /// @param nodes null: all nodes answer
+  /// @param nodes the nodes that do not respond, or null if all nodes respond
   public void reportMissingNodes(@Nullable List<String> nodes) throws IOException {
     if (!Objects.equals(nodes, toldMissing)) {
       send("missing", Map.of("missing", nodes == null ? List.of() : nodes));

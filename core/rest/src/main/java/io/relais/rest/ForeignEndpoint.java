@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /// An endpoint outside `/api/v1` that speaks the JSON protocol of another product. It shares the
-/// credentials and memory limits of the API, but is not in the OpenAPI document. It accepts Basic
-/// authentication, so it may change something only in a POST request, for which browsers always
-/// reveal whether another website has caused it.
+/// credentials and memory limits of the API, but is not in the OpenAPI document. Because it accepts
+/// Basic authentication, it may make changes only in POST requests: for those, browsers always
+/// reveal whether another website triggered the request.
 public interface ForeignEndpoint {
   /// A scope, and the lowest role that can use it.
   record Permission(Role role, String scope) {
@@ -19,19 +19,20 @@ public interface ForeignEndpoint {
       return caller.role().includes(role) && caller.hasScope(scope);
     }
 
-    /// @throws ApiException if the caller lacks it
+    /// @throws ApiException if the caller lacks this permission
     public void require(Caller caller) {
       caller.needs(role, scope);
     }
   }
 
-  /// @param parameters those of the URL, and those of a form in the body, without credentials
-  /// @param data the decompressed body, if the endpoint [takes data][#takesData]. It is in memory
+  /// @param parameters the parameters from the URL and from a form in the body, without credentials
+  /// @param data the decompressed body, held in memory, if the endpoint [takes data][#takesData]
   record Request(Call call, boolean isPost, Map<String, String> parameters, InputStream data) {}
 
-  /// The caller needs one of these.
+  /// Returns the permissions that grant access. The caller needs at least one of them.
   ///
-  /// @return empty if the endpoint needs no credentials. It then gets no caller and no parameters
+  /// @return an empty list if the endpoint needs no credentials. Its requests then have no caller
+  ///   and no parameters
   List<Permission> permissions();
 
   /// Whether the endpoint accepts only POST, with a body that is not a form.
@@ -42,9 +43,10 @@ public interface ForeignEndpoint {
   /// Headers for every response, including errors.
   Map<String, String> headers();
 
-  /// Runs on a virtual thread, so it may block.
+  /// Handles a request. Runs on a virtual thread, so it may block.
   ///
-  /// @param response is sent when this method returns. If it stays empty, the status is 204
+  /// @param response receives the response body, which is sent when this method returns. If it
+  ///   stays empty, the status is 204
   /// @throws ApiException to send an error instead
   void handle(Request request, OutputStream response) throws IOException, InterruptedException;
 

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the parameters of a [ForeignEndpoint] from a form in the body and from the URL. If a name
-/// appears twice, the first value counts.
+/// Reads the parameters of a [ForeignEndpoint] request from a form in the body and from the URL. If
+/// a name appears twice, the first value is used.
 ///
-/// Limits: [#PARAMETERS_MAX] in the form, and as many in the URL.
+/// Limits: [#PARAMETERS_MAX] parameters in the form, and the same number in the URL.
 final class FormParameters {
   private static final String FORM = "application/x-www-form-urlencoded";
   private static final String PASSWORD = "p";
@@ -34,7 +34,7 @@ final class FormParameters {
     return parameters;
   }
 
-  /// The password in the URL; null: there is none.
+  /// Returns the password from the URL, or null if there is none.
   static @Nullable String password(Exchange exchange) {
     Map<String, String> parameters = new HashMap<>();
     read(Objects.requireNonNullElse(exchange.getRequestURI().getRawQuery(), ""), parameters);

@@ -13,13 +13,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Sends JSON answers. An answer is created completely before it is sent, and stays on the heap
-/// until the caller has read it. So large answers share a limit. It is divided fairly: a viewer who
-/// reads nothing leaves room for the administrator.
+/// Sends JSON responses. A response is serialized completely before it is sent, and stays on the
+/// heap until the caller has read it, so large responses share a memory budget. The budget is
+/// divided fairly among callers: a viewer who stops reading cannot lock out the administrator.
 ///
-/// Owner: any thread. Limits: the shared limit, for everything above [#SMALL_BYTES_MAX] in each
-/// answer. Only [#PAGES_AT_ONCE] pages are created at a time, because their source data is even
-/// larger.
+/// Owner: any thread. Limits: all bytes of a response beyond [#SMALL_BYTES_MAX] are charged to the
+/// budget. Only [#PAGES_AT_ONCE] list pages are created at a time, because their source data is
+/// even larger than the response.
 final class JsonResponses {
   private static final int SMALL_BYTES_MAX = 16 << 10;
   private static final int PAGES_AT_ONCE = 2;
@@ -32,10 +32,10 @@ final class JsonResponses {
     budget = new FairBudget(bytesMax);
   }
 
-  /// @param caller uses its share of the limit
-  /// @param isPage whether the answer may be large
-  /// @param content returns the answer, which is sent as JSON; null: it has no body
-  /// @throws Failure if there is not enough room
+  /// @param caller the name of the caller whose share of the budget is charged
+  /// @param isPage whether the response is a list page, which may be large
+  /// @param content returns the object to send as JSON, or null for a response without a body
+  /// @throws LimitException if there are too many large responses at once
   void send(
       Exchange exchange,
       int status,
@@ -56,7 +56,8 @@ final class JsonResponses {
     }
   }
 
-  /// Sends what a foreign endpoint writes, within the same limit.
+  /// Sends the response that a foreign endpoint writes. It is charged to the same budget as other
+  /// responses.
   void send(
       Exchange exchange, String caller, ForeignEndpoint endpoint, ForeignEndpoint.Request request)
       throws IOException, InterruptedException {
@@ -83,7 +84,8 @@ final class JsonResponses {
     }
   }
 
-  /// A separate method, so that the source data can be collected while the answer is being sent.
+  /// Serializes the content. This is a separate method so that the source data can be garbage
+  /// collected while the response is being sent.
   private static void make(Answer response, Callable<@Nullable Object> content) throws Exception {
     Object value = content.call();
     if (value != null) {
@@ -94,7 +96,7 @@ final class JsonResponses {
     }
   }
 
-  /// The bytes of an answer, if there is room for them.
+  /// Buffers the bytes of a response, as long as the budget allows.
   private final class Answer extends OutputStream {
     private final String caller;
     private final List<byte[]> pieces = new ArrayList<>();
@@ -114,7 +116,7 @@ final class JsonResponses {
     @Override
     public void write(byte[] bytes, int at, int count) {
       if (isCut) {
-        return; // an exception would come out wrapped
+        return; // do not throw here, because the exception would reach the caller wrapped
       }
       if (length + count > SMALL_BYTES_MAX) {
         if (!budget.take(caller, count)) {
@@ -142,7 +144,8 @@ final class JsonResponses {
       }
     }
 
-    /// Not in [#close], because Jackson calls that before the answer is sent.
+    /// Returns the buffer's bytes to the budget. [#close] cannot do this, because Jackson calls it
+    /// before the response is sent.
     void giveBack() {
       if (taken > 0) {
         budget.giveBack(caller, taken);

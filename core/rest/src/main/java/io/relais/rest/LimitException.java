@@ -5,7 +5,7 @@ import io.relais.runtime.problem.ApiException;
 import java.util.List;
 import java.util.Map;
 
-/// Ends a request that exceeds a limit. Such requests are counted.
+/// Rejects a request that exceeds a limit. These requests are counted in `Refusals`.
 public final class LimitException extends ApiException {
   private static final long serialVersionUID = 1;
   private static final String BLANK = "about:blank";
@@ -53,7 +53,7 @@ public final class LimitException extends ApiException {
         Reason.MEMORY);
   }
 
-  /// @param callerName the name of an account or key
+  /// @param callerName the name of the account or API key
   static LimitException tooManyStreams(String callerName, int maxStreams) {
     String detail = "%s already has %d of these streams open".formatted(callerName, maxStreams);
     return new LimitException(503, BLANK, "Unavailable", detail, Map.of(), Reason.STREAMS);

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The order of a list whose pages come from several nodes.
 ///
-/// @param key identifies an item, and sorts the list. It is also the cursor after the item
-/// @param combine makes one item of two with the same key
+/// @param key returns the key that identifies an item and by which the list is sorted. The key is
+///   also the cursor for the items that follow
+/// @param combine merges two items that have the same key
 public record ListOrder<T>(
     Function<T, String> key, Comparator<String> order, BinaryOperator<T> combine) {
 
@@ -32,7 +33,7 @@ public record ListOrder<T>(
     return new ListOrder<>(key, Comparator.reverseOrder(), (first, unused) -> first);
   }
 
-  /// The page that a call asks for.
+  /// Returns the page that a request selects with its cursor and limit.
   public Items<T> page(Stream<T> all, Call call) {
     String after = call.cursor();
     List<T> rest =
@@ -40,7 +41,8 @@ public record ListOrder<T>(
     return merge(List.of(new Items<>(rest, null)), call.limit(), null);
   }
 
-  /// A list that has more pages is known only up to its cursor, and so is the merged list.
+  /// Merges the pages of several nodes into one page. If a node has further pages, its items are
+  /// known only up to its cursor, so the merged page ends at the earliest cursor.
   public Items<T> merge(List<Items<T>> lists, int limit, @Nullable List<String> missing) {
     var merged = new TreeMap<String, T>(order);
     String earliestCursor = null;

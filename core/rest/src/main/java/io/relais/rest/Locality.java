@@ -6,8 +6,9 @@ import io.relais.broker.access.Loopback;
 import io.relais.rest.http.Exchange;
 import org.jspecify.annotations.Nullable;
 
-/// Whether a request comes from a program or person on this machine. This excludes proxies, and
-/// websites that reach the loopback address with DNS rebinding.
+/// Determines whether a request comes from a program or person on this machine. Requests through a
+/// proxy are not local, and neither are requests from websites that reach the loopback address
+/// through DNS rebinding.
 public final class Locality {
 
   private Locality() {}
@@ -21,8 +22,9 @@ public final class Locality {
         && isSameOrigin(headers.getFirst("Origin"), String.valueOf(host));
   }
 
-  /// Whether a browser sends this request for another website. Such a website can send forms, but
-  /// cannot read the answers. Other programs do not send these headers.
+  /// Whether a browser sent this request on behalf of another website. Such a website can submit
+  /// forms, but cannot read the responses. Programs other than browsers do not send the
+  /// `Sec-Fetch-Site` and `Origin` headers.
   static boolean isOfAnotherSite(Exchange exchange) {
     Headers headers = exchange.getRequestHeaders();
     String site = headers.getFirst("Sec-Fetch-Site");
@@ -32,12 +34,13 @@ public final class Locality {
     return !isSameOrigin(headers.getFirst("Origin"), String.valueOf(headers.getFirst("Host")));
   }
 
-  /// Whether a browser sends this request for a page of this server.
+  /// Whether a browser sent this request from a page of this server.
   public static boolean isOfOwnPage(Exchange exchange) {
     return exchange.getRequestHeaders().containsKey("Origin") && !isOfAnotherSite(exchange);
   }
 
-  /// Over plain HTTP, a browser sends neither `Sec-Fetch-Site` nor `Origin` for a link or an image.
+  /// Whether the `Referer` header names another website. This check is needed because over plain
+  /// HTTP, a browser sends neither `Sec-Fetch-Site` nor `Origin` for a link or an image.
   static boolean isReferredByAnotherSite(Exchange exchange) {
     Headers headers = exchange.getRequestHeaders();
     String referer = headers.getFirst("Referer");

@@ -7,11 +7,11 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// What several nodes have answered to the same question.
+/// The responses of several nodes to the same request.
 ///
-/// @param byNode the answers, sorted by the name of the node
-/// @param refused the errors that nodes have answered instead
-/// @param missing the nodes without an answer, including those with an error; null: none
+/// @param byNode the responses, sorted by node name
+/// @param refused the errors that nodes returned instead of a response
+/// @param missing the nodes that did not respond or returned an error, or null if there are none
 public record NodeAnswers<A>(
     SortedMap<String, A> byNode,
     SortedMap<String, ApiException> refused,

@@ -27,18 +27,19 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectReader;
 
-/// What the nodes of a cluster ask each other for the API. Questions and answers are JSON. The node
-/// that asks has checked the rights of the caller.
+/// Remote procedure calls between the nodes of a cluster, for the REST API. Requests and responses
+/// are JSON. The sending node has already checked the caller's permissions.
 ///
-/// Owner: any thread that may wait. Limits: those of [Bus#ask].
+/// Owner: any thread that may block. Limits: the limits of [Bus#ask] apply.
 public final class NodeRpc {
-  /// How long a caller waits for the other nodes if they only have to look something up.
+  /// The timeout for requests for which the other nodes only have to look something up.
   public static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
 
-  /// The same if they have work to do.
+  /// The timeout for requests for which the other nodes have work to do.
   public static final Duration LONG_TIMEOUT = Duration.ofSeconds(3);
 
-  /// A newer node may send more fields, and an older one fewer.
+  /// Returns a JSON reader that tolerates unknown and missing fields, because a newer node may send
+  /// more fields and an older node fewer.
   public static ObjectReader reader() {
     return Json.MAPPER
         .reader()
@@ -47,18 +48,18 @@ public final class NodeRpc {
             DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
   }
 
-  /// Replaces [#SHORT_TIMEOUT] for a node that was too late last time and has not answered since.
-  /// Otherwise a node that hangs would slow down every call.
+  /// Replaces [#SHORT_TIMEOUT] for a node that timed out earlier and has not responded since.
+  /// Otherwise, a node that hangs would slow down every request.
   private static final Duration UNRESPONSIVE_NODE_TIMEOUT = Duration.ofMillis(100);
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeRpc.class);
 
   private record Asked(String name, JsonNode content) {}
 
-  /// @param problem null: the node has an answer
+  /// @param problem the error, or null if the request succeeded
   private record Answered(@Nullable Problem problem, JsonNode content) {}
 
-  /// Runs on a virtual thread, so it may wait.
+  /// Handles a request from another node. Runs on a virtual thread, so it may block.
   public interface Answerer<Q, A> {
     A answer(Q request) throws Exception;
   }
@@ -73,8 +74,10 @@ public final class NodeRpc {
       this.answerType = responseType;
     }
 
-    /// @throws Failure the error that the node has answered
-    /// @throws IOException if it does not answer
+    /// Sends the request to one node, and waits for the response.
+    ///
+    /// @throws ApiException if the node responds with an error
+    /// @throws IOException if the node does not respond
     public A ask(String node, Q request) throws IOException {
       byte[] requestBytes =
           Json.MAPPER.writeValueAsBytes(new Asked(name, Json.MAPPER.valueToTree(request)));
@@ -95,7 +98,7 @@ public final class NodeRpc {
       return askEach(others(), request, timeout);
     }
 
-    /// Asks the nodes at the same time.
+    /// Sends the request to the given nodes in parallel, and collects their responses.
     public NodeAnswers<A> askEach(Set<String> nodes, Q request, Duration timeout) {
       long startNanos = System.nanoTime();
       Map<String, Future<A>> pending = new TreeMap<>();
@@ -147,7 +150,8 @@ public final class NodeRpc {
     return new Question<>(name, responseType);
   }
 
-  /// Starts to answer. Call it when all questions are defined.
+  /// Starts handling requests from other nodes. Call this after all functions have been registered
+  /// with [#define].
   public void start() {
     store.bus().answerBy(this::answer);
   }
@@ -175,17 +179,18 @@ public final class NodeRpc {
     return store.node();
   }
 
-  /// The name of this node; null: there is no cluster.
+  /// The name of this node, or null if there is no cluster.
   public @Nullable String nameInCluster() {
     return store.isShared() ? self() : null;
   }
 
-  /// The other nodes at this moment.
+  /// The current names of the other nodes.
   public Set<String> others() {
     return store.bus().nodes();
   }
 
-  /// The node that the caller has chosen with `?node=`; null: none.
+  /// Returns the node that the caller has chosen with `?node=`, or null if the parameter is
+  /// missing.
   public @Nullable String chosen(Call call) {
     String node = call.query("node");
     if (node == null) {

@@ -14,45 +14,51 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JavaType;
 
-/// Which nodes of a cluster know the answer to a call.
+/// Defines which nodes of a cluster handle a request.
 public sealed interface NodeScope {
-  /// The node that the caller chooses with `?node=`, or else this one.
+  /// The node that the caller chooses with `?node=`, or this node by default.
   NodeScope CHOSEN = new OfNode(call -> null);
 
-  /// All nodes, for a change that has no answer. It fails if a node is missing.
+  /// All nodes, for a change that returns no response body. The request fails if a node does not
+  /// respond.
   NodeScope ALL = new OnAll(call -> false);
 
-  /// @param reachesOthers whether the handler itself brings this call to the other nodes
+  /// All nodes.
+  ///
+  /// @param reachesOthers tests whether the handler itself propagates this request to the other
+  ///   nodes
   record OnAll(Predicate<Call> reachesOthers) implements NodeScope {}
 
-  /// The node to which a client is connected, or else this one.
+  /// The node to which a client is connected, or this node if the client is not connected.
   record OfClient(Function<Call, @Nullable String> clientId) implements NodeScope {}
 
-  /// @param node returns null for this one
+  /// A single node.
+  ///
+  /// @param node returns the name of the node, or null for this node
   record OfNode(Function<Call, @Nullable String> node) implements NodeScope {}
 
-  /// Each node knows a part.
+  /// Each node returns a part of the response, and the parts are merged.
   ///
   /// @param type the type of the parts
   record Everywhere<A>(JavaType type, BiFunction<NodeAnswers<A>, Call, A> merge)
       implements NodeScope {}
 
-  /// For an answer that is not a list.
+  /// Returns a scope that merges responses that are not lists.
   static <A> NodeScope merged(Class<A> type, Function<NodeAnswers<A>, A> merge) {
     return new Everywhere<A>(
         Json.MAPPER.constructType(type), (parts, unused) -> merge.apply(parts));
   }
 
-  /// For a list with pages.
+  /// Returns a scope that merges the pages of a paginated list.
   static <T> NodeScope paged(Class<T> type, ListOrder<T> order) {
     return new Everywhere<Items<T>>(
         itemsOf(type),
         (pages, call) -> order.merge(pages.answers(), call.limit(), pages.missing()));
   }
 
-  /// For a list that always has one page.
+  /// Returns a scope that merges lists that always fit on one page.
   ///
-  /// @param merge gets the items of one node after another
+  /// @param merge receives the items of all nodes, concatenated node by node
   static <T> NodeScope listed(Class<T> type, BiFunction<List<T>, Call, List<T>> merge) {
     return new Everywhere<Items<T>>(
         itemsOf(type),
@@ -62,12 +68,12 @@ public sealed interface NodeScope {
         });
   }
 
-  /// The same if each item belongs to one node.
+  /// Returns a scope that concatenates single-page lists in which each item belongs to one node.
   static <T> NodeScope listed(Class<T> type) {
     return listed(type, (all, unused) -> all);
   }
 
-  /// The same if items with the same key are added up.
+  /// Returns a scope that merges single-page lists by adding up the items that have the same key.
   static <T> NodeScope summed(Class<T> type, Function<T, String> key, BinaryOperator<T> sum) {
     return listed(
         type,
@@ -82,7 +88,7 @@ public sealed interface NodeScope {
     return Json.MAPPER.getTypeFactory().constructParametricType(Items.class, type);
   }
 
-  /// The leader of the cluster, or this node if there is none.
+  /// The leader of the cluster, or this node if there is no leader.
   static NodeScope leader(Store store) {
     return new OfNode(
         unused -> {

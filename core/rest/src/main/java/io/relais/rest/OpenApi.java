@@ -32,8 +32,8 @@ public final class OpenApi {
   private final Map<String, Class<?>> schemas = new TreeMap<>();
   private final ArrayDeque<Class<?>> open = new ArrayDeque<>();
 
-  /// The document as JSON. It is created when somebody first asks for it, because this takes a
-  /// tenth of the startup time.
+  /// The document as JSON. It is generated on first use, because generating it would take a tenth
+  /// of the startup time.
   public static final class Document {
     private final Operations operations;
     private final String version;
@@ -244,7 +244,8 @@ public final class OpenApi {
         open.add(plain);
       }
       schema.put("$ref", "#/components/schemas/" + name(plain));
-    } else if (plain != Object.class && !JsonNode.class.isAssignableFrom(plain)) { // any value
+      // these two types accept any value, so their schema stays empty
+    } else if (plain != Object.class && !JsonNode.class.isAssignableFrom(plain)) {
       throw new IllegalArgumentException("There is no schema for " + plain);
     }
     return schema;

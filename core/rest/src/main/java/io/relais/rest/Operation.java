@@ -7,17 +7,18 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A call of the API, with its description for the OpenAPI document.
+/// An endpoint of the API, with its description for the OpenAPI document.
 ///
-/// @param role the role that the caller needs; null: none
-/// @param readOnly whether it changes nothing
-/// @param requiresUnscopedKey whether keys with scopes may not use it
-/// @param acceptsBasic whether an API key may be the password of Basic authentication
-/// @param body the type of the request body; null: there is none
-/// @param result the type of the answer
-/// @param place the nodes that know the answer; null: any node
-/// @param edits null: it changes nothing that a declaration can contain
-/// @param status the status code of a successful answer
+/// @param role the role that the caller needs, or null if the endpoint needs no credentials
+/// @param readOnly whether the endpoint changes nothing
+/// @param requiresUnscopedKey whether API keys with scopes are rejected
+/// @param acceptsBasic whether an API key may be sent as the password of Basic authentication
+/// @param body the type of the request body, or null if there is none
+/// @param result the type of the response
+/// @param place the nodes that handle the request, or null if any node can
+/// @param edits the declaration entries that the endpoint can change, or null if it changes nothing
+///   that a declaration can contain
+/// @param status the status code of a successful response
 public record Operation(
     String method,
     PathTemplate path,
@@ -35,35 +36,35 @@ public record Operation(
     int status,
     Handler handler) {
 
-  /// The part of the path after `/api/v1`.
+  /// The index of the path segment that follows `/api/v1`.
   private static final int AREA = 2;
 
-  /// What a call changes in the data that the nodes of a cluster share.
+  /// How a request changes the data that the nodes of a cluster share.
   public enum Change {
-    /// Nothing that the next call relies on.
+    /// The request changes nothing that a later request relies on.
     NONE,
-    /// The call needs a majority. The other nodes have the change when it returns.
+    /// The request needs a quorum. When it returns, the other nodes have applied the change.
     SHARED,
-    /// The same, but the handler decides what happens without a majority.
+    /// Like [#SHARED], but the handler decides what happens without a quorum.
     SHARED_IF_POSSIBLE
   }
 
-  /// The entries of a declaration that a call can change.
+  /// The entries of a declaration that a request can change.
   ///
-  /// @param section of the declaration, like `users`
-  /// @param entries the names of the changed entries, after a call has succeeded
+  /// @param section the section of the declaration, such as `users`
+  /// @param entries returns the names of the changed entries after a request has succeeded
   public record Edits(String section, Function<Call, List<String>> entries) {}
 
   /// The type of a request body.
   sealed interface Body {
     record Json(Class<?> type) implements Body {}
 
-    /// The handler reads it from the connection, and limits its size.
+    /// A file. The handler reads it from the connection, and limits its size.
     record File() implements Body {}
 
-    /// The handler reads the body itself.
+    /// A text body, which the handler parses itself.
     ///
-    /// @param json the type of its contents, if it is JSON
+    /// @param json the type of the content if the body is JSON
     record Text(Class<?> json, List<String> contentTypes) implements Body {
       public Text {
         contentTypes = List.copyOf(contentTypes);
@@ -71,14 +72,16 @@ public record Operation(
     }
   }
 
-  /// @param description for the OpenAPI document
+  /// A query parameter.
+  ///
+  /// @param description the description for the OpenAPI document
   record Query(String name, Class<?> type, String description, boolean isRequired) {
     Query(String name, Class<?> type, String description) {
       this(name, type, description, false);
     }
   }
 
-  /// The type of an answer.
+  /// The type of a response.
   sealed interface Result {
     record Nothing() implements Result {}
 
@@ -89,13 +92,13 @@ public record Operation(
 
     record Array(Class<?> type) implements Result {}
 
-    /// The handler writes the answer itself.
+    /// The handler writes the response itself.
     record Other(String contentType) implements Result {}
   }
 
-  /// Runs on a virtual thread, so it may wait.
+  /// Handles a request. Runs on a virtual thread, so it may block.
   public interface Handler {
-    /// @return the answer, which is sent as JSON; null: it has no body
+    /// @return the response, which is sent as JSON, or null for a response without a body
     @Nullable Object handle(Call call) throws Exception;
   }
 
@@ -104,9 +107,10 @@ public record Operation(
     void run(Call call) throws Exception;
   }
 
-  /// The scope that a key with scopes needs: the first part of the path, with `read` or `write`.
+  /// Returns the scope that a scoped API key needs: the first path segment after `/api/v1`,
+  /// followed by `:read` or `:write`.
   ///
-  /// @return null if no scope is enough
+  /// @return the scope, or null if scoped API keys cannot use this endpoint
   public @Nullable String scope() {
     return requiresUnscopedKey ? null : path.segments().get(AREA) + (readOnly ? ":read" : ":write");
   }

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/// All calls of the API.
+/// The registry of all API endpoints.
 public final class Operations {
   static final Query LIMIT =
       new Query("limit", int.class, "Items per page: 1 to 1000, default 100");
@@ -25,7 +25,7 @@ public final class Operations {
   private final List<Operation> all = new ArrayList<>();
   private final Map<String, ForeignEndpoint> foreign = new HashMap<>();
 
-  /// The description of a call.
+  /// A builder for the definition of an endpoint.
   public final class Draft {
     private final String method;
     private final String path;
@@ -60,7 +60,7 @@ public final class Operations {
       return this;
     }
 
-    /// Tells the OpenAPI document that the call fails without a query parameter.
+    /// Marks a query parameter as required in the OpenAPI document.
     public Draft requires(String name) {
       queries.replaceAll(
           query ->
@@ -75,7 +75,9 @@ public final class Operations {
       return this;
     }
 
-    /// @param json a type that it also accepts as JSON
+    /// Declares a text body with the given content types.
+    ///
+    /// @param json the type of the body if it is sent as JSON, which is also accepted
     public Draft takesText(Class<?> json, String... contentTypes) {
       body = new Body.Text(json, List.of(contentTypes));
       return this;
@@ -86,19 +88,21 @@ public final class Operations {
       return this;
     }
 
-    /// Changes nothing, although it is a POST.
+    /// Declares that the endpoint changes nothing, although it uses POST.
     public Draft readOnly() {
       readOnly = true;
       return this;
     }
 
-    /// Not for keys with scopes, because the caller could give itself more permissions.
+    /// Rejects API keys with scopes, because the caller could use this endpoint to give itself more
+    /// permissions.
     public Draft requiresUnscopedKey() {
       requiresUnscopedKey = true;
       return this;
     }
 
-    /// For downloads by programs that cannot send a bearer token, such as spreadsheets.
+    /// Accepts Basic authentication, for downloads by programs that cannot send a bearer token,
+    /// such as spreadsheets.
     public Draft acceptsBasic() {
       if (!method.equals("GET")) {
         throw new IllegalStateException("Only GET endpoints may accept Basic authentication");
@@ -130,19 +134,20 @@ public final class Operations {
       return this;
     }
 
-    /// In a cluster, the node of the client answers.
+    /// In a cluster, routes the request to the node to which the client is connected.
     public Draft ofClient() {
       place = new NodeScope.OfClient(call -> call.path("clientId"));
       return this;
     }
 
-    /// In a cluster, these nodes answer, unless the caller chooses one.
+    /// In a cluster, routes the request to these nodes, unless the caller chooses a node.
     public Draft of(NodeScope nodes) {
       place = nodes;
       return byNode();
     }
 
-    /// Accepts `?node=`. Without a [NodeScope], the handler must read it.
+    /// Accepts the `?node=` parameter. Without a [NodeScope], the handler must read the parameter
+    /// itself.
     public Draft byNode() {
       queries.add(NODE);
       return this;
@@ -153,38 +158,41 @@ public final class Operations {
       return this;
     }
 
-    /// Changes the entry that a path parameter names, in a section of the declaration.
+    /// Declares that the endpoint changes one entry in a section of the declaration. A path
+    /// parameter names the entry.
     public Draft editsEntry(String section, String pathParameter) {
       edits = new Operation.Edits(section, call -> List.of(call.path(pathParameter)));
       return this;
     }
 
-    /// Changes a section that is declared as a whole.
+    /// Declares that the endpoint changes a section that is declared as a whole.
     public Draft editsList(String section) {
       edits = new Operation.Edits(section, call -> List.of(""));
       return this;
     }
 
-    /// Can change any entries of a section. The handler names them with [Call#noteEdited], except
-    /// for settings and API keys, which the server compares before and after the call.
+    /// Declares that the endpoint can change any entries of a section. The handler reports them
+    /// with [Call#noteEdited], except for settings and API keys, which the server compares before
+    /// and after the request.
     public Draft editsEntries(String section) {
       edits = new Operation.Edits(section, Call::edited);
       return this;
     }
 
-    /// Creates something, so the status code is 201.
+    /// Declares that the endpoint creates a resource, so its status code is 201.
     public Draft creates() {
       status = 201;
       return this;
     }
 
-    /// Answers with the status code 101, and continues as a WebSocket.
+    /// Declares that the endpoint responds with status code 101, and continues as a WebSocket.
     public Draft switchesProtocols() {
       status = 101;
       return givesOther("application/octet-stream");
     }
 
-    /// For a call that has no answer, or writes it itself.
+    /// Registers the endpoint with a handler that has no response body, or that writes the response
+    /// itself.
     public void does(Operation.Action action) {
       handler(
           call -> {
@@ -234,13 +242,13 @@ public final class Operations {
     return new Draft("DELETE", path, role, summary);
   }
 
-  /// A call that needs no token.
+  /// Starts the definition of an endpoint that needs no token.
   public Draft open(String method, String path, String summary) {
     return new Draft(method, path, null, summary);
   }
 
-  /// @param path as it was added, like `/api/v1/users/{username}`
-  /// @return null if the node has no such endpoint
+  /// @param path the path template as it was registered, such as `/api/v1/users/{username}`
+  /// @return the operation, or null if the node has no such endpoint
   public @Nullable Operation find(String method, String path) {
     return all.stream()
         .filter(
@@ -264,12 +272,12 @@ public final class Operations {
     foreign.put(path, endpoint);
   }
 
-  /// What the foreign endpoints can require of a caller.
+  /// The permissions that the foreign endpoints can require of a caller.
   public List<ForeignEndpoint.Permission> foreignPermissions() {
     return foreign.values().stream().flatMap(endpoint -> endpoint.permissions().stream()).toList();
   }
 
-  /// By path.
+  /// The foreign endpoints by path.
   Map<String, ForeignEndpoint> foreign() {
     return Map.copyOf(foreign);
   }

@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 public final class Pages {
   private Pages() {}
 
-  /// @param item returns null if the item no longer exists
+  /// Returns the page that a request selects with its cursor and limit.
+  ///
+  /// @param item looks up an item by its ID, and returns null if the item no longer exists
   public static <T> Items<T> of(
       NavigableSet<String> ids, Call call, Function<String, @Nullable T> item) {
     String after = call.cursor();
@@ -31,10 +33,10 @@ public final class Pages {
     return new Items<>(items, null);
   }
 
-  /// Creates the first page of a search.
+  /// Creates a page from the first results of a search.
   ///
-  /// @param found has one item more than the page if there is a next page
-  /// @param id returns the ID of an item. The next page starts after the last one
+  /// @param found the results, with one item more than the page size if there is a next page
+  /// @param id returns the ID of an item. The next page starts after the last item of this page
   public static <S, T> Items<T> first(
       List<S> found, Call call, Function<S, String> id, Function<S, T> mapper) {
     int limit = call.limit();

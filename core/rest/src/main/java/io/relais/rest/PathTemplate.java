@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The path of an operation, with names in braces for variable parts.
+/// The path of an operation, with names in braces for variable segments.
 ///
-/// @param segments the parts of the text, without the leading slash
+/// @param segments the segments of `text`, without the leading slash
 record PathTemplate(String text, List<String> segments) {
   static PathTemplate of(String text) {
     return new PathTemplate(text, List.of(text.substring(1).split("/", -1)));
   }
 
-  /// @param given the parts of a request's path
-  /// @return the values in the path, or null if it does not match
+  /// @param given the segments of a request's path
+  /// @return the values of the path parameters by name, or null if the path does not match
   @Nullable Map<String, String> match(List<String> given) {
     if (segments.size() != given.size()) {
       return null;

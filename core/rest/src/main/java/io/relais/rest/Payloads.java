@@ -14,7 +14,7 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Encodes payloads for the API: as text if they are UTF-8, otherwise as base64.
+/// Encodes payloads for the API: as text if they are valid UTF-8, otherwise as Base64.
 public final class Payloads {
   private Payloads() {}
 
@@ -35,7 +35,7 @@ public final class Payloads {
     }
   }
 
-  /// The properties of MQTT 5; null: the message has none.
+  /// Returns the MQTT 5 properties of a message, or null if it has none.
   public static PublishRequest.@Nullable Properties properties(Message message, long logMillis) {
     if (message.properties().length == 0 && message.expiresAtMillis() == 0) {
       return null;

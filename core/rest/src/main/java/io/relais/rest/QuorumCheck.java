@@ -5,17 +5,19 @@ import io.relais.runtime.problem.ApiException;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/// Refuses changes while this node has no majority. Otherwise they would wait, and take effect long
-/// after the caller has given up.
+/// Rejects changes while this node has no quorum. Otherwise, the changes would wait, and take
+/// effect long after the caller has given up.
 public final class QuorumCheck {
-  /// An election usually takes less.
+  /// How long to wait for a quorum. A leader election usually takes less time.
   private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long POLL_INTERVAL_MILLIS = 20;
 
   private QuorumCheck() {}
 
-  /// @throws Failure if there is none
+  /// Waits briefly for a quorum.
+  ///
+  /// @throws ApiException if there is still no quorum
   public static void require(Store store) throws InterruptedException {
     long startNanos = System.nanoTime();
     while (!store.hasQuorum()) {

@@ -11,16 +11,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads times and durations in the parameters of calls.
+/// Parses times and durations in request parameters.
 public final class Times {
   private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(ms|[smhdw])");
 
-  /// Nanoseconds since 1970 fit into 64 bits until 2262.
+  /// The upper limit for times. Nanoseconds since 1970 fit into 64 bits only until 2262.
   private static final Instant LAST = Instant.parse("2200-01-01T00:00:00Z");
 
   private Times() {}
 
-  /// Reads `now`, `-10m`, a time or date in ISO 8601, or milliseconds since 1970.
+  /// Parses `now`, a relative time like `-10m`, an ISO 8601 time or date, or milliseconds since
+  /// 1970.
   public static Instant instant(
       String field, @Nullable String text, Instant defaultValue, Instant now, FieldCheck check) {
     if (text == null) {
@@ -62,7 +63,7 @@ public final class Times {
     }
   }
 
-  /// @return null if it is not like `10s`
+  /// @return the duration, or null if the string is not a duration like `10s`
   public static @Nullable Duration duration(String text) {
     Matcher parts = DURATION.matcher(text);
     if (!parts.matches()) {

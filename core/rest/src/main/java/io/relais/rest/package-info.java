@@ -1,4 +1,5 @@
-/// How a request becomes a call: routes, roles, errors, pages, OpenAPI, and calls to other nodes.
+/// The REST framework: routes, roles, errors, pagination, OpenAPI, and forwarding requests to other
+/// nodes.
 @NullMarked
 package io.relais.rest;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class JsonResponsesTest {
-  /// More than the system takes for a peer that does not read.
+  /// A response size that exceeds what the operating system buffers for a peer that does not read.
   private static final int LARGE = 2_000_000;
 
   private final JsonResponses answers = new JsonResponses(4L * LARGE + 100_000);
@@ -43,7 +43,7 @@ class JsonResponsesTest {
     timer.shutdownNow();
   }
 
-  /// `/caller/characters`
+  /// Handles `/<caller>/<characters>` by responding with that number of characters.
   private void answer(Exchange exchange) throws IOException {
     String[] pathParts = exchange.getRequestURI().getPath().split("/", -1);
     try {

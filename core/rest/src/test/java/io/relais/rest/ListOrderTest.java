@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Pages of several nodes become pages of one list.
+/// Tests that the pages from several nodes are merged into the pages of a single list.
 class ListOrderTest {
   private static final ListOrder<String> WORDS = ListOrder.ascending(word -> word);
 
@@ -30,7 +30,7 @@ class ListOrderTest {
         String word = "w" + random.nextInt(60);
         all.add(word);
         nodes.get(random.nextInt(3)).add(word);
-        nodes.get(random.nextInt(3)).add(word); // some are known to two nodes
+        nodes.get(random.nextInt(3)).add(word); // some words exist on two nodes
       }
       int limit = 1 + random.nextInt(7);
 

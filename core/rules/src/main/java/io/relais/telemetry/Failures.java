@@ -6,10 +6,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// The last messages that a sink, bridge, source or webhook has given up, and how many more an
-/// operator wants it to skip.
+/// The most recent messages that a sink, bridge, source or webhook has given up on, and the number
+/// of further messages that an operator has told it to skip.
 ///
-/// Owner: its lock. Limits: [#KEPT] messages, each cut short.
+/// Owner: any thread; the state is guarded by this object's lock. Limits: [#KEPT] messages, each of
+/// them truncated.
 public final class Failures {
   private static final int KEPT = 20;
 
@@ -30,7 +31,7 @@ public final class Failures {
     add(topic, payload, "refused", detail);
   }
 
-  /// Relais has never had these messages.
+  /// Records the loss of messages that Relais never received.
   public void onLost(String detail) {
     add("", new byte[0], "lost", detail);
   }
@@ -48,19 +49,19 @@ public final class Failures {
             clock.instant().truncatedTo(ChronoUnit.MILLIS), topic, payload, reason, detail));
   }
 
-  /// Newest first.
+  /// Returns the recent failures, newest first.
   public synchronized List<RuleErrors.Unread> last() {
     return List.copyOf(last);
   }
 
-  /// Says whether a message has failed, and waits.
+  /// Sets whether a failed message is currently waiting.
   public synchronized void setWaiting(boolean waiting) {
     isWaiting = waiting;
   }
 
-  /// Replaces a request that is still open.
+  /// Requests that messages be skipped, replacing any pending skip request.
   ///
-  /// @return false if no message has failed and waits
+  /// @return false if no failed message is waiting, in which case the request is ignored
   public synchronized boolean skip(int messages) {
     if (isWaiting) {
       skips = messages;

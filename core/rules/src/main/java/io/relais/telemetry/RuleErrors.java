@@ -11,10 +11,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What went wrong with one rule since the node started. Several followers read the same message,
-/// and only the first one counts.
+/// The errors of one rule since the node started. Several followers read the same message, but each
+/// error is counted only once.
 ///
-/// Owner: its lock. Limits: the last [#KEPT] messages, each cut to [#BYTES_MAX].
+/// Owner: any thread; the state is guarded by this object's lock. Limits: the last [#KEPT]
+/// messages, each truncated to [#BYTES_MAX].
 public final class RuleErrors {
   private static final int KEPT = 5;
   private static final int BYTES_MAX = 1_024;
@@ -33,17 +34,20 @@ public final class RuleErrors {
 
   private final Map<String, Long> counts = new TreeMap<>();
   private final ArrayDeque<Unread> unread = new ArrayDeque<>();
-  private final Map<String, Long> countedBelow = new HashMap<>(); // by reason
+  // by reason, the first offset that has not been counted yet
+  private final Map<String, Long> countedBelow = new HashMap<>();
   private @Nullable LastError last;
 
   public synchronized void onUnreadable(StreamBlock.Entry entry, Unreadable error) {
     if (count(entry, error)) {
-      // Without the detail: it can quote the payload, and viewers see this.
+      // Omit the detail, because it can quote the payload, and users with the viewer role can see
+      // this error.
       last = LastError.now("A message could not be read (" + error.reason() + ")");
     }
   }
 
-  /// For what the rule can do on purpose, like a message that gives no point.
+  /// Counts an outcome that may be intended, such as a message that yields no point. Unlike
+  /// [#onUnreadable], this does not set the last error.
   public synchronized void onNotice(StreamBlock.Entry entry, Unreadable notice) {
     var unused = count(entry, notice);
   }
@@ -55,7 +59,7 @@ public final class RuleErrors {
     countedBelow.put(error.reason(), entry.offset() + 1);
     counts.merge(error.reason(), 1L, Long::sum);
     if (unread.size() == KEPT) {
-      // A frequent reason must not push out the only example of another one.
+      // Evict so that a frequent reason never displaces the only example of another reason.
       unread.remove(
           unread.reversed().stream()
               .filter(
@@ -78,7 +82,7 @@ public final class RuleErrors {
     return true;
   }
 
-  /// Does not cut a character of UTF-8 in two.
+  /// Truncates a payload to [#BYTES_MAX] without splitting a UTF-8 character.
   private static byte[] beginning(byte[] payload) {
     int end = Math.min(BYTES_MAX, payload.length);
     while (end < payload.length && end > BYTES_MAX - 3 && (payload[end] & 0xC0) == 0x80) {
@@ -91,12 +95,12 @@ public final class RuleErrors {
     last = LastError.now(sink + ": " + message);
   }
 
-  /// Unreadable messages by reason.
+  /// Returns the number of unreadable messages by reason.
   public synchronized Map<String, Long> counts() {
     return new TreeMap<>(counts);
   }
 
-  /// Newest first.
+  /// Returns the most recent unreadable messages, newest first.
   public synchronized List<Unread> unread() {
     return List.copyOf(unread);
   }

@@ -3,12 +3,13 @@ package io.relais.runtime;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/// Pauses between attempts that double with each failure. Each is between half and all of its
-/// limit, so that nodes do not try together.
+/// Exponential backoff with jitter. The upper limit of the pause doubles with each failure. The
+/// actual pause is a random time between 50% and 100% of that limit, so that nodes do not retry at
+/// the same moment.
 public record Backoff(Duration first, Duration longest) {
   public static final Backoff DEFAULT = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(30));
 
-  /// The longest pause after this many failures in a row.
+  /// Returns the longest possible pause after this many consecutive failures.
   public Duration limit(int failures) {
     double nanos = Math.scalb((double) first.toNanos(), Math.max(0, failures - 1));
     return nanos < (double) longest.toNanos() ? Duration.ofNanos((long) nanos) : longest;

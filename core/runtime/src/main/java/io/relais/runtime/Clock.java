@@ -3,8 +3,8 @@ package io.relais.runtime;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/// The time of day, and a monotonic time for durations. Logic gets a clock from its creator, so
-/// that a test can set the time.
+/// Provides the wall-clock time, and a monotonic time for measuring durations. Classes receive a
+/// clock from their creator, so that tests can control the time.
 public interface Clock extends InstantSource {
   Clock SYSTEM =
       new Clock() {
@@ -24,6 +24,7 @@ public interface Clock extends InstantSource {
         }
       };
 
-  /// Never goes back. Only differences have a meaning, as with [System#nanoTime].
+  /// Returns a monotonic time in nanoseconds. As with [System#nanoTime], only differences are
+  /// meaningful.
   long nanos();
 }

@@ -3,10 +3,10 @@ package io.relais.runtime;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Allows something once in a period: periodic work of a [Worker], or a line in the log that would
-/// otherwise repeat. The first time is allowed at once.
+/// Allows an action at most once per period, such as the periodic work of a [Worker], or a log line
+/// that would otherwise repeat. The first attempt is allowed immediately.
 ///
-/// Owner: any thread. It takes no lock.
+/// Owner: any thread. The class is lock-free.
 public final class Interval {
   private final Clock clock;
   private final long periodNanos;
@@ -18,14 +18,14 @@ public final class Interval {
     dueNanos = new AtomicLong(clock.nanos());
   }
 
-  /// Whether the period is over. If so, the next one begins.
+  /// Whether the current period is over. If so, this call starts the next period.
   public boolean tryStart() {
     long now = clock.nanos();
     long due = dueNanos.get();
     return now - due >= 0 && dueNanos.compareAndSet(due, now + periodNanos);
   }
 
-  /// Lets the current period end after this time.
+  /// Makes the current period end after the given time, counted from now.
   public void endAfter(Duration time) {
     dueNanos.set(clock.nanos() + time.toNanos());
   }

@@ -10,9 +10,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
-/// Fails an answer that is too long, as `BodyHandlers.limiting` does from Java 25 on.
+/// Fails an HTTP response whose body is too long, like `BodyHandlers.limiting` in Java 25 and
+/// later.
 ///
-/// Owner: the HTTP client, which calls it in order.
+/// Owner: the HTTP client, which calls the methods sequentially.
 public final class LimitedBody<T> implements HttpResponse.BodySubscriber<T> {
   private final HttpResponse.BodySubscriber<T> body;
   private final long bytesMax;

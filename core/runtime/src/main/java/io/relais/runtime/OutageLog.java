@@ -12,13 +12,15 @@ public final class OutageLog {
   private final String subject;
   private @Nullable String logged;
 
-  /// @param subject like `sink plant-db`
+  /// @param subject the name of the component in the log, like `sink plant-db`
   public OutageLog(Logger log, String subject) {
     this.log = log;
     this.subject = subject;
   }
 
-  /// @param problem null: it works
+  /// Reports the current status, and logs it if it has changed.
+  ///
+  /// @param problem the current problem, or null if the component works
   public void see(@Nullable String problem) {
     if (Objects.equals(problem, logged)) {
       return;

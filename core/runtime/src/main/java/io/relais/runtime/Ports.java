@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 
 /// Finds out whether a TCP port of this machine is in use. Java throws the same exception for a
-/// port in use, a foreign address and a missing permission, and its message depends on the
+/// port in use, a non-local address and a missing permission, and the message depends on the
 /// operating system and the locale. So this class tests the port instead.
 ///
 /// Owner: any thread that may block.
@@ -23,7 +23,8 @@ public final class Ports {
         && (address.getPort() >= UNPRIVILEGED_MIN || acceptsConnections(address));
   }
 
-  /// The socket never listens, so no client can connect to it.
+  /// Whether a socket can be bound to the address. The test socket never listens, so no client can
+  /// connect to it.
   public static boolean canBind(InetSocketAddress address) {
     try (var socket = new Socket()) {
       socket.setReuseAddress(true);

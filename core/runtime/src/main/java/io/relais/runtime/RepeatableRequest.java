@@ -14,7 +14,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Sends an HTTP request that is safe to repeat, and retries it once if the connection is lost
-/// before the response begins. A server may close a keep-alive connection at any moment.
+/// before the response begins. The retry is needed because a server may close a keep-alive
+/// connection at any moment.
 ///
 /// Owner: any thread. Limits: none here. Callers limit their concurrent requests, and set one
 /// timeout for both attempts.
@@ -64,8 +65,8 @@ public final class RepeatableRequest {
     };
   }
 
-  /// The other pooled connections may be stale too, and the JDK's client cannot be told to open a
-  /// new connection. So the retry gets a client of its own.
+  /// Sends the request again with a new client. The other pooled connections may be stale too, and
+  /// the JDK's client cannot be forced to open a new connection.
   private static <T> CompletableFuture<HttpResponse<T>> retry(
       HttpClient original, HttpRequest request, BodyHandler<T> body, CompletableFuture<?> result) {
     HttpClient.Builder builder =

@@ -4,7 +4,7 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// When to try again after failures, and why.
+/// Tracks when to retry after failures, and why the last attempt failed.
 ///
 /// Owner: one thread. Any thread may call [#problem].
 public final class Retry {
@@ -29,7 +29,7 @@ public final class Retry {
     return failures == 0 || clock.nanos() - dueNanos >= 0;
   }
 
-  /// Why the last attempt failed; null: it did not.
+  /// Why the last attempt failed, or null if it succeeded.
   public @Nullable String problem() {
     return problem;
   }

@@ -2,7 +2,8 @@ package io.relais.runtime;
 
 import java.time.Duration;
 
-/// Allows a steady rate of events, and a burst after a quiet time. It is full at first.
+/// A token bucket, which allows a steady rate of events, and a burst after an idle period. The
+/// bucket starts full.
 ///
 /// Owner: one thread.
 public final class TokenBucket {
@@ -12,7 +13,7 @@ public final class TokenBucket {
   private long savedNanos;
   private long lastNanos;
 
-  /// @param refillInterval the time in which one token is added
+  /// @param refillInterval the time it takes to refill one token
   public TokenBucket(Clock clock, int burst, Duration refillInterval) {
     this.clock = clock;
     nanosPerToken = Math.max(1, refillInterval.toNanos());
@@ -21,7 +22,7 @@ public final class TokenBucket {
     lastNanos = clock.nanos();
   }
 
-  /// With the events of one second as its burst.
+  /// Creates a bucket that allows `events` per second, with a burst of the same size.
   public static TokenBucket perSecond(Clock clock, int events) {
     return new TokenBucket(clock, events, Duration.ofSeconds(1).dividedBy(events));
   }

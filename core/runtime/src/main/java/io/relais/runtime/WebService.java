@@ -35,9 +35,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// How Relais connects to an HTTP service, and what logs, error messages and the API may show of
-/// it. Its URL can contain a secret, and its answer can come from a machine that the reader cannot
-/// reach.
+/// Defines how Relais connects to an HTTP service, and what logs, error messages and the API may
+/// reveal about the service. Its URL can contain a secret, and its response can come from a machine
+/// that the reader of a message has no access to.
 public final class WebService {
   public static final String PROXY_REFUSES =
       "the proxy did not connect to it, see proxy.url and proxy.no-proxy";
@@ -49,21 +49,22 @@ public final class WebService {
   private static final Pattern LONG_FIRST_PART = Pattern.compile("/[\\w-]{20}");
   private static final String HIDDEN = "...";
 
-  /// Plugins make their clients without knowing their node, so all nodes of a JVM share this.
+  /// The active proxies, newest first. All nodes in a JVM share them, because plugins create their
+  /// HTTP clients without knowing their node.
   private static final Deque<ProxySelector> PROXIES = new ConcurrentLinkedDeque<>();
 
   private WebService() {}
 
-  /// Gives this proxy to the clients that are made until the result is closed.
+  /// Applies this proxy to all HTTP clients that are created until the returned handle is closed.
   public static AutoCloseable useProxy(ProxySelector proxy) {
     PROXIES.push(proxy);
     return () -> PROXIES.remove(proxy);
   }
 
-  /// It follows no redirects, because they would take passwords elsewhere, or bring keys from
-  /// there.
+  /// Returns a builder for an HTTP client. The client follows no redirects, because a redirect
+  /// could send passwords to another server, or fetch keys from it.
   ///
-  /// @param tls null: trusts the authorities of the JDK
+  /// @param tls the TLS context, or null to trust the JDK's default CAs
   public static HttpClient.Builder client(Duration timeout, @Nullable SSLContext tls) {
     HttpClient.Builder client =
         HttpClient.newBuilder()
@@ -120,7 +121,7 @@ public final class WebService {
               LimitedBody.of(BodyHandlers.ofString(UTF_8), bytesMax));
       try {
         HttpResponse<String> response = pending.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-        if (response.statusCode() == 407) { // it has no body
+        if (response.statusCode() == 407) { // this response has no body
           throw new IOException(PROXY_LOGIN);
         }
         return response;
@@ -134,8 +135,9 @@ public final class WebService {
     }
   }
 
-  /// The URL up to the first part of its path. The rest can be a secret, as in
-  /// `https://hooks.example.com/services/T000/B000/XXXX`, and so can a long first part.
+  /// Returns the URL for display, cut off after the first path segment. The rest can be a secret,
+  /// as in `https://hooks.example.com/services/T000/B000/XXXX`. A long first segment can be a
+  /// secret too, and is also hidden.
   public static String shown(URI url) {
     if (Urls.host(url) == null) {
       return url.getScheme() + "://" + HIDDEN;
@@ -152,22 +154,24 @@ public final class WebService {
                 : path.substring(0, second + 1) + HIDDEN);
   }
 
-  /// A value of the configuration. If it is the URL of a service, it is shortened.
+  /// Returns a configuration value for display. If the value is an HTTP or HTTPS URL, it is
+  /// shortened to hide secrets.
   public static String shown(String value) {
     if (!WEB.matcher(value).matches()) {
       return value;
     }
     try {
       return shown(new URI(value.strip()));
-    } catch (URISyntaxException e) { // its message quotes all of it
+      // do not report the exception, because its message quotes the whole URL
+    } catch (URISyntaxException e) {
       return HIDDEN;
     }
   }
 
-  /// The pause that the header `Retry-After` asks for. A date counts from the header `Date`,
-  /// because the clocks may differ.
+  /// Returns the delay that the `Retry-After` header requests. A date is taken relative to the
+  /// `Date` header, because the two clocks may differ.
   ///
-  /// @return not positive if there is none
+  /// @return the delay, which is zero or negative if none is requested
   public static Duration retryAfter(HttpHeaders headers) {
     String value = headers.firstValue("Retry-After").orElse("");
     if (SECONDS.matcher(value).matches()) {
@@ -178,7 +182,7 @@ public final class WebService {
     return now == null || retryAt == null ? Duration.ZERO : Duration.between(now, retryAt);
   }
 
-  /// @return null unless it is a date of HTTP
+  /// @return the time, or null if the header is not a valid HTTP date
   public static @Nullable Instant date(String header) {
     try {
       return header.isEmpty() ? null : RFC_1123_DATE_TIME.parse(header, Instant::from);
@@ -187,7 +191,7 @@ public final class WebService {
     }
   }
 
-  /// Why a request failed, without anything from the answer.
+  /// Describes why a request failed, without revealing any content of the response.
   public static String problem(@Nullable Throwable failure) {
     return switch (failure) {
       case ExecutionException e when e.getCause() != null -> problem(e.getCause());

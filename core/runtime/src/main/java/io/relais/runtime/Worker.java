@@ -7,12 +7,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// A daemon thread that repeats a task. The task says how long to pause, so a test can call it
-/// without a thread. A task that throws is logged, and runs again after a second.
+/// A daemon thread that repeats a task. The task returns how long to pause instead of sleeping, so
+/// a test can call it without a thread. If the task throws, the exception is logged and the task
+/// runs again after a second.
 ///
 /// Owner: any thread.
 public final class Worker implements AutoCloseable {
-  /// A pause that only [#wake] ends.
+  /// A pause that lasts until [#wake] is called.
   public static final Duration UNTIL_WOKEN = Duration.ofNanos(Long.MAX_VALUE);
 
   private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
@@ -39,13 +40,14 @@ public final class Worker implements AutoCloseable {
     thread = threads.name("relais-" + name).unstarted(this::run);
   }
 
-  /// For a task that mostly waits.
+  /// Creates a worker for a task that mostly blocks.
   public static Worker virtual(String name, Task task) {
     return new Worker(Threads.light(), name, task);
   }
 
-  /// For a task that computes for long, calls native code, or polls every few seconds. The timeout
-  /// of a virtual thread wakes two or three platform threads.
+  /// Creates a worker on a platform thread, for a task that runs long computations, calls native
+  /// code, or polls every few seconds. Polling on a virtual thread is more expensive, because each
+  /// timeout wakes two or three platform threads.
   public static Worker platform(String name, Task task) {
     return new Worker(Thread.ofPlatform().daemon(), name, task);
   }
@@ -59,7 +61,7 @@ public final class Worker implements AutoCloseable {
     start();
   }
 
-  /// Ends the current pause, or the next one if a step is running. Takes no lock.
+  /// Ends the current pause, or skips the next pause if a step is running. Takes no lock.
   public void wake() {
     if (wakes.availablePermits() == 0) {
       wakes.release();
@@ -99,7 +101,7 @@ public final class Worker implements AutoCloseable {
     return stopped;
   }
 
-  /// Lets the current step finish, and starts no other. Does not wait.
+  /// Stops the worker after the current step has finished. Does not block.
   public void stop() {
     stopped = true;
     wake();
@@ -110,11 +112,11 @@ public final class Worker implements AutoCloseable {
     return !thread.isAlive() || thread.join(timeout);
   }
 
-  /// Stops, and interrupts the current step. Does not wait.
+  /// Stops the worker, and interrupts the current step. Does not block.
   @Override
   public void close() {
     stopped = true;
-    thread.interrupt(); // first, or it could reach an idle worker only in `onStop`
+    thread.interrupt(); // before wake(), or an idle worker might get the interrupt only in `onStop`
     wake();
   }
 

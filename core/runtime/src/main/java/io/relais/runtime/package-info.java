@@ -1,4 +1,5 @@
-/// Time, and what depends on it: workers, retries, rates and requests to other servers.
+/// Clocks, and the utilities that depend on time: workers, retries, rate limits and requests to
+/// other servers.
 @NullMarked
 package io.relais.runtime;
 

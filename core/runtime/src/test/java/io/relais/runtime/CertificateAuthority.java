@@ -82,7 +82,10 @@ public final class CertificateAuthority {
         subject, keyPair(algorithm), inDays(-20), notAfter, "IP:127.0.0.1", "DNS:localhost");
   }
 
-  /// @param altNames in OpenSSL's notation, with the prefix `DNS:`, `IP:`, `URI:` or `email:`
+  /// Issues a certificate for a new EC key.
+  ///
+  /// @param altNames the subject alternative names in OpenSSL's notation, with the prefix `DNS:`,
+  ///   `IP:`, `URI:` or `email:`
   public Issued issue(X500Principal subject, String... altNames) {
     return issue(subject, keyPair("EC"), inDays(-20), inDays(5), altNames);
   }
@@ -120,7 +123,7 @@ public final class CertificateAuthority {
         unchecked(() -> CertificateFactory.getInstance("X.509").generateCertificate(signed));
   }
 
-  /// A certificate revocation list.
+  /// Returns a certificate revocation list that revokes the given certificates.
   public X509CRL revoked(Instant nextUpdate, Issued... revoked) {
     Stream<byte[]> entries =
         Stream.of(revoked)
@@ -149,7 +152,8 @@ public final class CertificateAuthority {
         });
   }
 
-  /// For a client or server that trusts this CA, and presents `identity` unless it is null.
+  /// Returns a TLS context for a client or server that trusts this CA. The context presents
+  /// `identity` unless that is null.
   public SSLContext sslContext(@Nullable Issued identity) {
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");
@@ -188,7 +192,7 @@ public final class CertificateAuthority {
     return pem("X509 CRL", unchecked(list::getEncoded));
   }
 
-  /// In PKCS#8 format.
+  /// Returns the private key as PEM, in PKCS#8 format.
   public static String pem(PrivateKey key) {
     return pem("PRIVATE KEY", key.getEncoded());
   }
@@ -223,7 +227,7 @@ public final class CertificateAuthority {
     };
   }
 
-  /// UTCTime before 2050, and GeneralizedTime from then on.
+  /// Encodes an instant as UTCTime before 2050, and as GeneralizedTime from then on.
   private static byte[] time(Instant instant) {
     boolean isShort = instant.atZone(UTC).getYear() < 2050;
     var format = DateTimeFormatter.ofPattern((isShort ? "uu" : "uuuu") + "MMddHHmmss'Z'");

@@ -39,7 +39,7 @@ public final class FakeHttpServer implements AutoCloseable {
       return uri.getPath();
     }
 
-    /// The first value, or an empty string if the header is missing.
+    /// Returns the header's first value, or an empty string if the header is missing.
     public String header(String name) {
       return requireNonNullElse(headers.getFirst(name), "");
     }
@@ -70,7 +70,8 @@ public final class FakeHttpServer implements AutoCloseable {
   private static final int BACKLOG = 2_000;
 
   static {
-    System.setProperty("sun.net.httpserver.nodelay", "true"); // or each response takes 40 ms
+    // otherwise, each response takes 40 ms
+    System.setProperty("sun.net.httpserver.nodelay", "true");
   }
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -101,8 +102,8 @@ public final class FakeHttpServer implements AutoCloseable {
     return onExchange(pathPrefix, exchange -> handle(exchange, handler));
   }
 
-  /// For handlers that stream or misbehave. They close the exchange themselves, and their requests
-  /// are not recorded.
+  /// Registers a raw handler, for responses that stream or misbehave. The handler must close the
+  /// exchange itself, and its requests are not recorded.
   public FakeHttpServer onExchange(String pathPrefix, HttpHandler handler) {
     server.createContext(pathPrefix, handler);
     return this;
@@ -133,7 +134,7 @@ public final class FakeHttpServer implements AutoCloseable {
     return server.getAddress().getPort();
   }
 
-  /// Has no trailing slash.
+  /// Returns the server's base URL, without a trailing slash.
   public String url() {
     return (server instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:" + port();
   }

@@ -5,11 +5,12 @@ import java.time.Instant;
 
 /// A clock that stands still until a test or a simulation moves it.
 ///
-/// Owner: its lock.
+/// Owner: any thread. All methods are synchronized.
 public final class ManualClock implements Clock {
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 
-  /// Overflows after a second, which exposes code that compares two readings with `<`.
+  /// The monotonic time. It overflows after one second, which exposes code that compares two
+  /// readings with `<`.
   private long nanos = Long.MAX_VALUE - 1_000_000_000;
 
   public synchronized void advance(Duration time) {
@@ -20,7 +21,7 @@ public final class ManualClock implements Clock {
     nanos += time.toNanos();
   }
 
-  /// Changes only the time of day, as an administrator or NTP does.
+  /// Changes only the wall-clock time, as an administrator or NTP does.
   public synchronized void set(Instant time) {
     now = time;
   }

@@ -9,15 +9,17 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Answers the first request on each connection with status 204, and closes the connection when a
-/// second request arrives. To a client, this looks like a keep-alive timeout at the worst moment.
+/// A test server that responds to the first request on each connection with status 204, and closes
+/// the connection when a second request arrives. To a client, this looks like a keep-alive timeout
+/// at the worst moment.
 public final class StaleConnectionServer implements AutoCloseable {
   private final FakeHttpServer server = new FakeHttpServer().on("/", this::handle);
   private final Set<InetSocketAddress> connections = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Boolean> isPoolFull = new CompletableFuture<>();
   private final int poolSize;
 
-  /// @param poolSize the server delays its first responses until this many connections are open
+  /// @param poolSize the number of connections that must be open before the server sends its first
+  ///   responses
   public StaleConnectionServer(int poolSize) {
     this.poolSize = poolSize;
   }

@@ -25,9 +25,9 @@ import java.util.zip.ZipException;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
 
-/// A copy of a store as one zip file: `relais-backup` with the version of the format, `secrets`
-/// with what a restore must know about them, the files of the history below `history/`, those of
-/// the tables below `state/`, and `end`.
+/// A copy of a store as one zip file. Its entries are `relais-backup` with the format version,
+/// `secrets` with what a restore must know about the secrets, the files of the history under
+/// `history/`, the files of the tables under `state/`, and the marker `end`.
 public final class Backup {
   public static final String INCOMPLETE = "The backup is incomplete: its end is missing";
 
@@ -41,17 +41,18 @@ public final class Backup {
   private static final int HEAD_BYTES_MAX = 200;
   private static final Pattern FILE = Pattern.compile("[A-Za-z0-9._-]+");
 
-  /// Files that change, except while they are lent.
+  /// A source of files that normally change, but stay unchanged while they are lent to a reader.
   public interface Lender {
     void lend(Reader to) throws IOException;
   }
 
-  /// Reads files that are lent to it.
+  /// Reads the files that a [Lender] provides.
   public interface Reader {
     void read(List<Path> files) throws IOException;
   }
 
-  /// Reads the entry `secrets`, which backups have since 1.1.0. It can refuse the restore.
+  /// Reads the `secrets` entry, which backups contain since version 1.1.0. The reader can reject
+  /// the restore by throwing.
   public interface SecretsReader {
     void read(byte[] entry) throws IOException;
   }
@@ -60,8 +61,10 @@ public final class Backup {
 
   /// Writes a backup of a running node.
   ///
-  /// @param folder in the data directory, not there; gone afterwards
-  /// @param checkpoint makes it with the files of the tables in it
+  /// @param folder a temporary folder in the data directory. It must not exist yet, and is deleted
+  ///   afterwards
+  /// @param checkpoint creates the folder that is passed to it, with a copy of the files of the
+  ///   tables
   public static void write(
       Path folder,
       Consumer<Path> checkpoint,
@@ -70,13 +73,16 @@ public final class Backup {
       OutputStream to)
       throws IOException {
     try {
-      PrivateFiles.createFolder(folder); // what the checkpoint makes in it, everybody may read
+      // private, because the files that the checkpoint creates in it are readable by everyone
+      PrivateFiles.createFolder(folder);
       Path copy = folder.resolve("state");
       var zip = new ZipOutputStream(to);
       zip.setLevel(Deflater.BEST_SPEED);
       history.lend(
           files -> {
-            checkpoint.accept(copy); // now, so that its streams have what the history lacks
+            // while the history is frozen, so that the checkpoint's streams contain everything that
+            // the history lacks
+            checkpoint.accept(copy);
             zip.putNextEntry(new ZipEntry(HEAD));
             zip.write(HEAD_TEXT.getBytes(US_ASCII));
             zip.closeEntry();
@@ -88,7 +94,7 @@ public final class Backup {
       try (Stream<Path> files = Files.list(copy)) {
         add(files.sorted().toList(), STATE, zip);
       }
-      zip.putNextEntry(new ZipEntry(END)); // a file that is cut short has none
+      zip.putNextEntry(new ZipEntry(END)); // a truncated backup has no end marker
       zip.closeEntry();
       zip.finish();
       zip.flush();
@@ -105,9 +111,9 @@ public final class Backup {
     }
   }
 
-  /// Fills a directory that is empty or missing with what a backup has, all of it or nothing.
+  /// Restores a backup into an empty or missing directory, either completely or not at all.
   ///
-  /// @throws IOException with a sentence
+  /// @throws IOException if the restore fails. The message is a complete sentence that explains why
   public static void restore(InputStream from, Path into, TableEngine engine, SecretsReader secrets)
       throws IOException {
     try (DataDirectory directory = DataDirectory.openToFill(into, engine)) {
@@ -126,7 +132,7 @@ public final class Backup {
     }
   }
 
-  /// @return the format of the tables
+  /// @return the store format of the tables
   private static int extract(InputStream from, Path folder, SecretsReader secrets)
       throws IOException {
     PrivateFiles.createFolder(folder);
@@ -170,7 +176,8 @@ public final class Backup {
           zip.transferTo(Channels.newOutputStream(out));
         }
       }
-      from.transferTo(OutputStream.nullOutputStream()); // or the writer of a pipe would fail
+      // read to the end, or a process that writes the backup to a pipe would fail
+      from.transferTo(OutputStream.nullOutputStream());
       if (!isComplete) {
         throw new IOException(INCOMPLETE);
       }

@@ -7,8 +7,8 @@ import io.relais.storage.table.Tables;
 import io.relais.storage.table.Writes;
 import org.jspecify.annotations.Nullable;
 
-/// The tables and the changes of the current batch. Reads do not see these changes until [#see] is
-/// called. A batch is written in the middle of a command only if that command [#isOverlong].
+/// The tables, together with the changes of the current batch. Reads do not see these changes until
+/// [#see] is called. A batch is written in the middle of a command only if [#isOverlong] is true.
 ///
 /// Owner: the applier.
 final class Batch {
@@ -19,7 +19,7 @@ final class Batch {
   private final Writes writes = new Writes();
   private final Overlay overlay;
 
-  // Reused for every record, so copy what you want to keep.
+  // These buffers are reused for every record, so copy anything that you want to keep.
   final ByteWriter key = new ByteWriter(256);
   final ByteWriter value = new ByteWriter(4096);
 
@@ -33,7 +33,7 @@ final class Batch {
     writes.put(key, value);
   }
 
-  /// Writes another value for [#key].
+  /// Writes `other` instead of [#value] for [#key].
   void put(ByteWriter other) {
     writes.put(key, other);
   }
@@ -43,7 +43,7 @@ final class Batch {
     writes.delete(key);
   }
 
-  /// Deletes [#key]. This is faster, but the key must have been written exactly once since its last
+  /// Like [#delete], but faster. The key must have been written exactly once since its last
   /// deletion.
   void deleteOnce() {
     writes.deleteOnce(key);
@@ -59,7 +59,7 @@ final class Batch {
     return overlay.get(key.copy());
   }
 
-  /// A cursor over the records that [#get] finds.
+  /// Returns a cursor over a range of keys. It sees the same records as [#get].
   Cursor cursor(byte[] from, byte[] below) {
     return overlay.cursor(from, below);
   }
@@ -69,15 +69,18 @@ final class Batch {
     return writes.length() >= LONG_BYTES;
   }
 
-  /// Whether the batch should be written even before the rest of the command.
+  /// Whether the batch is so large that it should be written even in the middle of a command.
   boolean isOverlong() {
     return writes.length() >= 2 * LONG_BYTES;
   }
 
-  /// @param head the numbers for [Writes#head]
+  /// Writes the batch to the tables.
+  ///
+  /// @param head the numbers to pass to [Writes#head]
   void write(boolean sync, long... head) {
     writes.head(head);
-    value.clearAndShrink(KEPT_VALUE_BYTES_MAX); // first, because the write needs memory too
+    // shrink the buffer first, because the write needs memory too
+    value.clearAndShrink(KEPT_VALUE_BYTES_MAX);
     tables.write(writes, sync);
     overlay.clear();
   }

@@ -8,15 +8,17 @@ import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
-/// What the births of Sparkplug devices say about their metrics. Data means something only with the
-/// birth before it. So if a new birth differs, the earlier one stays for the messages that wait in
-/// streams.
+/// The metric definitions from the birth messages of Sparkplug devices. A data message can be
+/// interpreted only with the birth that preceded it. So if a new birth differs, the earlier birth
+/// is kept for the messages that are still waiting in streams.
 ///
-/// The current birth is a document with the name of its topic. An earlier one has a line break and
-/// a number after the topic, and its first line has the offsets at which it ended in each stream.
+/// The current birth is stored as a document whose ID is its topic. The ID of an earlier birth is
+/// the topic, a line break and a number, and the first line of its content lists the offset in each
+/// stream at which that birth was replaced.
 ///
-/// Owner: the applier. Any thread may call the public methods. Limits: [#SHARES] times those of
-/// [Documents], and [#EARLIER_MAX]. Beyond them, a birth is unknown, and never a wrong one.
+/// Owner: the applier. Any thread may call the public methods. Limits: [#SHARES] times the
+/// collection limit of [Documents], and [#EARLIER_MAX] earlier births per topic. Beyond these
+/// limits, a birth becomes unknown; a wrong birth is never returned.
 public final class Births {
   private static final String COLLECTION = "sparkplug-births";
   private static final int EARLIER_MAX = 16;
@@ -33,14 +35,14 @@ public final class Births {
     this.progress = progress;
   }
 
-  /// @return empty if the birth is unknown
+  /// @return the metrics of the topic's current birth, or an empty string if the birth is unknown
   public String current(String topic) {
     return requireNonNullElse(documents.get(COLLECTION, topic), "");
   }
 
-  /// The birth that came before a message of a stream.
+  /// Returns the birth that preceded the message at an offset of a stream.
   public String at(String topic, long stream, long offset) {
-    String current = current(topic); // first, because it is replaced last
+    String current = current(topic); // read this first, because the applier replaces it last
     for (String earlierBirth : earlier(topic).values()) {
       if (offset < end(earlierBirth, stream)) {
         return earlierBirth.substring(earlierBirth.indexOf('\n') + 1);
@@ -49,7 +51,7 @@ public final class Births {
     return current;
   }
 
-  /// How many births had no room since the start.
+  /// The number of births that could not be stored for lack of space since the node started.
   public long forgotten() {
     return forgotten.get();
   }
@@ -91,7 +93,8 @@ public final class Births {
     return documents.all(COLLECTION).subMap(topic + "\n0", topic + "\ng");
   }
 
-  /// @return 0 if nothing was waiting in that stream
+  /// @return the offset in the stream at which the earlier birth was replaced, or 0 if no message
+  ///   was waiting in that stream
   private static long end(String earlier, long stream) {
     String name = " " + stream + "=";
     int at = earlier.lastIndexOf(name, earlier.indexOf('\n'));

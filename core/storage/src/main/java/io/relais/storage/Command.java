@@ -4,17 +4,17 @@ import io.relais.protocol.SubscriptionFilter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A change of the state. Nothing else changes it. A command contains everything that it needs, so
-/// it has the same result on every node: it uses no clock and no random numbers. Commands of a
-/// client carry the epoch of its claim. They are refused if another connection has claimed the
-/// session since. The epoch is 0 if no session was claimed.
+/// A change to the state. The state changes only through commands. A command contains everything
+/// that it needs, and uses no clock and no random numbers, so it has the same result on every node.
+/// A client's commands carry the epoch of its claim, and are refused if another connection has
+/// claimed the session since. The epoch is 0 if no session was claimed.
 public sealed interface Command {
 
-  /// Starts each batch that a node of a cluster sends. A node may send a batch twice if it does not
-  /// see it in time. The outcome says whether it was applied before. Then the rest of the batch
-  /// must be ignored.
+  /// Starts each batch that a cluster node sends. A node may send a batch again if it does not see
+  /// the batch in the log in time. The outcome says whether the batch was already applied, in which
+  /// case the rest of the batch must be ignored.
   ///
-  /// @param sequence the number of the batch in this incarnation, from 1
+  /// @param sequence the number of the batch within this incarnation, starting at 1
   record BeginBatch(String node, long incarnation, long sequence) implements Command {}
 
   /// The first command of a node after its start. [Disown] commands then release the sessions of
@@ -25,21 +25,22 @@ public sealed interface Command {
   /// sessions first.
   record NodeGone(String node) implements Command {}
 
-  /// Releases sessions that earlier incarnations of a node have claimed. The delays of their wills
-  /// and their expiries start now. Releases up to [#DISOWNED_MAX] sessions.
+  /// Releases up to [#DISOWNED_MAX] sessions that earlier incarnations of a node have claimed.
+  /// Their will delays and session expiry intervals start now.
   record Disown(String node, long incarnation, List<String> clientIds) implements Command {}
 
   int DISOWNED_MAX = 1_000;
 
   record SetLimits(StoreLimits limits) implements Command {}
 
-  /// A connection claims a session. The position of this command becomes the session's epoch.
+  /// Claims a session for a connection. The position of this command becomes the session's epoch.
   ///
-  /// @param persistent false: the store keeps only the will
-  /// @param expirySeconds after the connection ends; [#NEVER]: the session does not expire; 0: it
-  ///   ends with the connection
+  /// @param persistent whether the session is persistent. If not, the store keeps only the will
+  /// @param expirySeconds how long the session lasts after the connection ends; [#NEVER] if it does
+  ///   not expire, or 0 if it ends with the connection
   /// @param window how many messages may be unacknowledged, at least 1
-  /// @param separateCopies whether a message enters its queue once for each subscription identifier
+  /// @param separateCopies whether a message enters the session's queue once for each subscription
+  ///   identifier
   record Claim(
       String clientId,
       String node,
@@ -51,7 +52,7 @@ public sealed interface Command {
       @Nullable StoredWill will,
       boolean separateCopies)
       implements Command {
-    /// With one copy of each message.
+    /// Creates a claim for a session that gets only one copy of each message.
     public Claim(
         String clientId,
         String node,
@@ -65,16 +66,18 @@ public sealed interface Command {
     }
   }
 
-  /// A session expiry in seconds that means never.
+  /// The session expiry interval, in seconds, that means that the session never expires.
   long NEVER = 0xFFFF_FFFFL;
 
-  /// @param expirySeconds the expiry of the message after it is published; -1: none
+  /// @param expirySeconds the message expiry interval, which starts when the will is published, or
+  ///   -1 if there is none
   record StoredWill(Message message, long delaySeconds, long expirySeconds) {}
 
-  /// A connection releases its session, because it has ended.
+  /// Releases a session because its connection has ended.
   ///
-  /// @param expirySeconds the new expiry from DISCONNECT; -1: unchanged
-  /// @param sentBelow entries of the queue below this sequence have been sent
+  /// @param expirySeconds the new session expiry interval from DISCONNECT, or -1 to leave it
+  ///   unchanged
+  /// @param sentBelow the queue entries below this sequence number have been sent
   record LeaveSession(
       String clientId, long epoch, Parting parting, long expirySeconds, long sentBelow)
       implements Command {}
@@ -85,8 +88,9 @@ public sealed interface Command {
     GOODBYE,
     /// The connection was lost. The will is published after its delay.
     LOST,
-    /// The server ended the connection. The will waits for at least [#GRACE_MILLIS]. If the client
-    /// returns by then, or a client replaces what it would have retained, it is deleted.
+    /// The server closed the connection. The will is delayed by at least [#GRACE_MILLIS]. It is
+    /// deleted if the client reconnects in that time, or if a client replaces the retained message
+    /// that the will would have set.
     BY_SERVER
   }
 
@@ -101,33 +105,36 @@ public sealed interface Command {
   record Unsubscribe(String clientId, long epoch, List<SubscriptionFilter> filters)
       implements Command {}
 
-  /// Ends subscriptions of a disconnected session.
+  /// Removes subscriptions from a disconnected session.
   record Withdraw(String clientId, List<SubscriptionFilter> filters) implements Command {}
 
-  /// A transient session wants to be the only subscriber of a filter.
+  /// Makes a transient session the exclusive subscriber of a filter, if the filter is available.
   record TakeExclusive(String clientId, String node, long incarnation, String filter)
       implements Command {}
 
-  /// Releases filters of a transient session, unless the client has taken them on another node.
+  /// Releases exclusive filters of a transient session, unless the client has since taken them on
+  /// another node.
   record DropExclusive(String clientId, String node, List<String> filters) implements Command {}
 
-  /// Adds the retained messages that match a new subscription to the session's queue, up to
-  /// [#RETAINED_PAGE]. The outcome contains those with QoS 0.
+  /// Adds up to [#RETAINED_PAGE] retained messages that match a new subscription to the session's
+  /// queue. Messages with QoS 0 are returned in the outcome.
   ///
-  /// @param after the last topic of the previous page; null: start with the first
+  /// @param after the last topic of the previous page, or null for the first page
   record QueueRetained(
       String clientId, long epoch, StoredSubscription subscription, @Nullable String after)
       implements Command {}
 
   int RETAINED_PAGE = 1_000;
 
-  /// Stores a message in the queues of all matching durable subscriptions. If it is retained, also
-  /// stores it as the retained message of its topic.
+  /// Stores a message in the queues of all matching durable subscriptions. If the message is
+  /// retained, it also becomes the retained message of its topic.
   ///
-  /// @param clientId the publisher; null: the broker itself
-  /// @param receivedId the packet ID of a QoS 2 message from a persistent session; 0: none
-  /// @param served the shared groups that the publisher's node knows, and how each gets the message
-  /// @param arrivalMillis by the system clock, for streams; 0: the time of the batch
+  /// @param clientId the publisher, or null for the broker itself
+  /// @param receivedId the packet ID of a QoS 2 message from a persistent session, otherwise 0
+  /// @param served the shared groups that the publisher's node knows, and how each group gets the
+  ///   message
+  /// @param arrivalMillis the arrival time by the system clock, for streams, or 0 to use the time
+  ///   of the batch
   record Append(
       Message message,
       @Nullable String clientId,
@@ -146,10 +153,12 @@ public sealed interface Command {
     }
   }
 
-  /// @param node the node with the chosen member, or [#BY_QUEUE]
+  /// How a shared group gets a message.
+  ///
+  /// @param node the node of the chosen group member, or [#BY_QUEUE]
   record Served(SubscriptionFilter group, String node) {
-    /// The group gets the message through its queue. If the queue has ended, the publisher's node
-    /// chooses a member afterwards.
+    /// Means that the group gets the message through its queue. If the queue no longer exists, the
+    /// publisher's node chooses a member afterwards.
     public static final String BY_QUEUE = "";
 
     boolean isChosenFor(SubscriptionFilter filter) {
@@ -157,40 +166,43 @@ public sealed interface Command {
     }
   }
 
-  /// Moves entries of a shared queue into the queues of connected members. If several nodes want
-  /// the same entry, the first one gets it.
+  /// Moves entries of a shared queue into the queues of connected members. If several nodes request
+  /// the same entry, the first node gets it.
   ///
   /// @param filter the filter of the shared group
-  /// @param queue the ID of the queue. If the group has another one by now, nothing happens
+  /// @param queue the ID of the queue. If the group has a different queue by now, nothing happens
   record AssignShared(SubscriptionFilter filter, long queue, List<Assignment> entries)
       implements Command {}
 
-  /// @param sequence in the shared queue
-  /// @param epoch of a transient session, because only its node knows that it is a member; 0: the
-  ///   session is persistent
+  /// @param sequence the sequence number of the entry in the shared queue
+  /// @param epoch the epoch of a transient session, or 0 for a persistent session. It is needed
+  ///   because only the node of a transient session knows that the session is a member
   record Assignment(long sequence, String clientId, long epoch) {}
 
-  /// Deletes entries of a shared queue, because transient members have acknowledged them, or will
-  /// get them without acknowledging. The outcome says which entries were still there.
+  /// Deletes entries of a shared queue, because transient members have acknowledged them or will
+  /// receive them without an acknowledgement. The outcome says which entries were still in the
+  /// queue.
   ///
-  /// @param queue the ID of the queue. If the group has another one by now, nothing happens
+  /// @param queue the ID of the queue. If the group has a different queue by now, nothing happens
   record RemoveShared(SubscriptionFilter filter, long queue, long[] sequences) implements Command {}
 
-  /// Returns QoS 1 and 2 messages that were not sent to a member. They go to the front of the
-  /// group's queue, if it has one.
+  /// Gives QoS 1 and 2 messages that were not sent to a member back to the group. They go to the
+  /// front of the group's queue, if the group has one.
   record PutBack(SubscriptionFilter filter, List<Message> messages) implements Command {}
 
-  /// Ends a shared queue after its last persistent member has left, and then the members that were
-  /// connected at that time. Their messages are dropped. Nothing happens if the group has a
-  /// persistent member again.
+  /// Ends a shared queue once its last persistent member has left, and the members that were
+  /// connected at that time have left too. The messages that were waiting for them are dropped.
+  /// Nothing happens if the group has a persistent member again.
   ///
-  /// @param below the sequence after the last of these messages. Later ones are for newer members
-  ///   and stay
+  /// @param below the sequence number after the last of these messages. Later messages are for
+  ///   newer members, and are kept
   record EndShared(SubscriptionFilter filter, long queue, long below) implements Command {}
 
-  /// Creates the queue of a `$queue` filter, unless it exists. It stays until [DropQueue].
+  /// Creates the queue of a `$queue` filter, unless it exists. The queue remains until a
+  /// [DropQueue] deletes it.
   ///
-  /// @param queuesMax refused if there are already this many
+  /// @param queuesMax the maximum number of named queues. The command is refused if there are
+  ///   already this many
   record OpenQueue(SubscriptionFilter filter, int queuesMax) implements Command {}
 
   /// Deletes the queue of a `$queue` filter, with its messages and subscriptions.
@@ -206,22 +218,24 @@ public sealed interface Command {
   /// @param id see [DelayedMessage]
   record DropDelayed(long id) implements Command {}
 
-  /// The client has sent PUBREL. If it uses this packet ID again, it means a new message.
+  /// The client has sent PUBREL. If it uses this packet ID again, the ID refers to a new message.
   record PubrelReceived(String clientId, long epoch, int receivedId) implements Command {}
 
-  /// The client has sent PUBREC. From now on, it only gets PUBREL for this entry.
+  /// The client has sent PUBREC. From now on, only PUBREL is sent to it for this entry.
   record PubrecReceived(String clientId, long epoch, long sequence) implements Command {}
 
-  /// Gives an entry that was never sent another packet ID, because an earlier one still has its
-  /// own.
+  /// Assigns a different packet ID to an entry that was never sent, because an earlier entry is
+  /// still using the entry's usual packet ID.
   record Renumber(String clientId, long epoch, long sequence, int packetId) implements Command {}
 
-  /// The client has finished with entries of its queue, or they have expired.
+  /// Removes entries from a session's queue, because the client has finished with them or they have
+  /// expired.
   record Acknowledge(String clientId, long epoch, long[] sequences) implements Command {}
 
   /// Creates or replaces a user.
   ///
-  /// @param passwordHash in the format of the password check. The state does not read it
+  /// @param passwordHash the hash, in the format that the password check uses. The state treats it
+  ///   as opaque
   /// @param isNew if true, nothing happens if the user already exists
   record PutUser(String username, String passwordHash, List<String> groups, boolean isNew)
       implements Command {
@@ -236,16 +250,17 @@ public sealed interface Command {
 
     @Override
     public String toString() {
-      return "PutUser[" + username + "]"; // no hash in logs
+      return "PutUser[" + username + "]"; // keeps the password hash out of logs
     }
   }
 
-  /// Changes parts of an existing user. This is one command, so two changes at the same time do not
+  /// Changes parts of an existing user. This is a single command, so concurrent changes do not
   /// overwrite each other.
   ///
-  /// @param ofHash change the user only if this is the current password hash; null: always
-  /// @param passwordHash null: unchanged
-  /// @param groups null: unchanged
+  /// @param ofHash the user is changed only if this is the current password hash. If null, the
+  ///   change is unconditional
+  /// @param passwordHash the new password hash, or null to leave it unchanged
+  /// @param groups the new groups, or null to leave them unchanged
   record ChangeUser(
       String username,
       @Nullable String ofHash,
@@ -258,7 +273,7 @@ public sealed interface Command {
 
     @Override
     public String toString() {
-      return "ChangeUser[" + username + "]"; // no hash in logs
+      return "ChangeUser[" + username + "]"; // keeps the password hash out of logs
     }
   }
 
@@ -267,80 +282,88 @@ public sealed interface Command {
   /// Stores a document of the API.
   ///
   /// @param isNew if true, nothing happens if the document already exists
-  /// @param content the text. The state does not read it
+  /// @param content the text of the document, which the state treats as opaque
   record PutDocument(String collection, String id, boolean isNew, String content)
       implements Command {
     @Override
     public String toString() {
-      return "PutDocument[%s, %s]".formatted(collection, id); // it may hold a hash
+      // omits the content, which may contain a hash
+      return "PutDocument[%s, %s]".formatted(collection, id);
     }
   }
 
-  /// Changes a document only if it still has the expected content. Answers whether it had.
+  /// Changes a document only if it still has the expected content. The outcome says whether the
+  /// content matched.
   record ReplaceDocument(String collection, String id, String expected, String content)
       implements Command {}
 
-  /// Changes users and documents in one write: all of them, or none. It is refused if there is no
-  /// room, and comes to `Found(false)` if a document is not new, or not as expected.
+  /// Changes users and documents atomically: either all changes are applied, or none. The command
+  /// is refused if there is not enough space. Its outcome is `Found(false)` if a document that must
+  /// be new already exists, or if a document does not have the expected content.
   ///
-  /// @param changes [PutUser], [DropUser], [PutDocument], [ReplaceDocument] and [DropDocument], at
-  ///   most one for each user or document
+  /// @param changes [PutUser], [DropUser], [PutDocument], [ReplaceDocument] and [DropDocument]
+  ///   commands, at most one for each user or document
   record Together(List<Command> changes) implements Command {}
 
   record DropDocument(String collection, String id) implements Command {}
 
-  /// Replaces the streams that a node wants. A stream exists, and has a follower, as long as any
-  /// node wants that. So a node with an older configuration deletes no backlog.
+  /// Replaces the list of streams that a node wants. A stream, and each of its followers, exists as
+  /// long as any node wants it, so a node with an older configuration cannot delete a backlog.
   record WantStreams(String node, List<WantedStream> streams) implements Command {}
 
-  /// @param id for the stream if it is new: a positive random number
+  /// @param id the ID that the stream gets if it is new, a positive random number
   record WantedStream(String name, long id, String filter, List<String> followers) {}
 
-  /// Adds a message to the matching streams, and to nothing else. [Append] does that too.
+  /// Adds a message to the matching streams only. [Append] also adds its message to the matching
+  /// streams.
   ///
-  /// @param arrivalMillis by the system clock
+  /// @param arrivalMillis the arrival time by the system clock
   record RecordMessage(Message message, long arrivalMillis) implements Command {}
 
-  /// A follower has finished with the messages below an offset. The other numbers are added to
-  /// those of its [StreamState.Position].
+  /// Records that a follower has finished with the messages below an offset. The three counts are
+  /// added to the counters in the follower's [StreamState.Position].
   record Followed(
       long stream, String follower, long offset, long unread, long written, long rejected)
       implements Command {}
 
-  /// Publishes what a follower has made of a message, and moves its offset. Nothing happens unless
-  /// the follower is at `from`, so a second attempt publishes nothing.
+  /// Publishes the messages that a follower has derived from a stream message, and advances the
+  /// follower's offset. Nothing happens unless the follower is at offset `from`, so a second
+  /// attempt publishes nothing.
   record Republish(long from, Followed followed, List<Message> messages) implements Command {}
 
-  /// Adds a message to one stream, whatever its filter is.
+  /// Adds a message to one stream, regardless of the stream's filter.
   record AddToStream(long stream, Message message) implements Command {}
 
-  /// Publishes the retained copy of a Sparkplug birth, and keeps its metrics in [Births].
+  /// Publishes the retained copy of a Sparkplug birth message, and stores its metrics in [Births].
   ///
-  /// @param topic of the birth
-  /// @param metrics the state only compares this text; empty: there are none
+  /// @param topic the topic of the birth message
+  /// @param metrics a summary of the metrics, or an empty string if there are none. The state only
+  ///   compares this string, and does not parse it
   record KeepBirth(String topic, String metrics, Message certificate) implements Command {}
 
-  /// Deletes messages that all followers have passed, and those beyond the limits. If there are
-  /// many, it deletes only some.
+  /// Deletes stream messages that all followers have processed, and messages that exceed the
+  /// limits. If there are many such messages, one command deletes only some of them.
   ///
-  /// @param bytesMax for all streams together. It also applies to later messages
-  /// @param oldestMillis older messages are deleted, in log time
+  /// @param bytesMax the size limit for all streams together. It also applies to messages that are
+  ///   added later
+  /// @param oldestMillis the cutoff in log time. Older messages are deleted
   record TrimStreams(long bytesMax, long oldestMillis) implements Command {}
 
   /// Like [WantStreams], for the streams that clients can replay.
   record WantReplayStreams(String node, List<WantedStream> streams) implements Command {}
 
-  /// Like [TrimStreams], for the streams that clients can replay. Each has its own retention.
+  /// Like [TrimStreams], for the streams that clients can replay. Each of these streams has its own
+  /// retention.
   record TrimReplayStreams(long bytesMax, List<Cutoff> cutoffs) implements Command {}
 
-  /// @param oldestMillis older messages of the stream are deleted, in log time
+  /// @param oldestMillis the cutoff in log time. Older messages of the stream are deleted
   record Cutoff(long stream, long oldestMillis) {}
 
-  /// Adds messages of a stream to the queue of a persistent session, and stores where its replay
-  /// continues. Nothing is dropped to make room: the replay stops at the first message that does
-  /// not fit.
+  /// Adds messages of a stream to the queue of a persistent session, and stores where the session's
+  /// replay continues. Nothing is dropped to make room: the replay stops at the first message that
+  /// does not fit.
   ///
-  /// @param next the position if all messages fit
+  /// @param next the position at which the replay continues if all messages fit
   record AdvanceReplay(
       String clientId,
       long epoch,
@@ -351,25 +374,26 @@ public sealed interface Command {
 
   record Replayed(long offset, Message message) {}
 
-  /// Does what is due. Refused if it has changed since it was scheduled.
+  /// Runs a scheduled action that is due. Refused if the action has changed since it was scheduled.
   record Fire(Due due) implements Command {}
 
-  /// Adds a message to the queue of one persistent session, if a subscription gives it QoS 1 or 2.
+  /// Adds a message to the queue of one persistent session, if one of the session's subscriptions
+  /// would deliver it with QoS 1 or 2.
   record QueueFor(String clientId, Message message) implements Command {}
 
   /// Drops the oldest unsent messages of a tenant's offline sessions, starting with the largest
   /// queue. The outcome is [Outcome.QueueDropped].
   ///
-  /// @param mountPoint that of the tenant
-  /// @param bytes how much to free
+  /// @param mountPoint the mount point of the tenant
+  /// @param bytes the number of bytes to free
   record Evict(String mountPoint, long bytes) implements Command {}
 
-  /// Deletes entries of ended queues, up to [#SWEPT_MAX].
+  /// Deletes up to [#SWEPT_MAX] leftover entries of queues that have ended.
   record Sweep() implements Command {}
 
   int SWEPT_MAX = 1_000;
 
-  /// Something that happens at a certain log time.
+  /// An action that is scheduled for a certain log time.
   sealed interface Due {
     record WillDue(String clientId, long epoch) implements Due {}
 
@@ -377,7 +401,7 @@ public sealed interface Command {
 
     record DelayedDue(long atMillis, long id) implements Due {}
 
-    /// @param number distinguishes it from others at the same time
+    /// @param number distinguishes this expiry from other actions that are due at the same time
     record RetainedExpired(String topic, long atMillis, long number) implements Due {}
   }
 }

@@ -68,7 +68,7 @@ public final class CommandCodec {
   private static final int EVICT = 47;
 
   // The flags of an APPEND. Most messages have a publisher and nothing else.
-  private static final int BY_PUBLISHER = 1; // its client is the publisher of the message
+  private static final int BY_PUBLISHER = 1; // the command's client is the publisher of the message
   private static final int BY_OTHER = 2;
   private static final int HAS_ID = 4;
   private static final int HAS_SERVED = 8;
@@ -93,7 +93,7 @@ public final class CommandCodec {
               .sized(c.clientId())
               .variable(c.epoch())
               .u1(c.parting().ordinal())
-              .variable(c.expirySeconds() + 1) // from -1 on
+              .variable(c.expirySeconds() + 1) // adds 1 because the value can be -1
               .variable(c.sentBelow());
       case Command.EndSession c -> to.u1(END_SESSION).sized(c.clientId());
       case Command.Subscribe c -> {
@@ -353,7 +353,7 @@ public final class CommandCodec {
     };
   }
 
-  // ---- commands of several fields
+  // ---- commands with many fields
 
   private static void append(ByteWriter to, Command.Append c) {
     String clientId = c.clientId();
@@ -489,9 +489,9 @@ public final class CommandCodec {
     }
   }
 
-  /// The first cluster format that has a command.
+  /// Returns the cluster format that introduced a command.
   ///
-  /// @param first the first byte of the written command
+  /// @param first the first byte of the encoded command
   public static int formatOf(byte first) {
     int kind = Byte.toUnsignedInt(first);
     return kind < OPEN_QUEUE
@@ -558,7 +558,7 @@ public final class CommandCodec {
     return items;
   }
 
-  /// Reads the number of items. Checks it before memory is allocated for them.
+  /// Reads the number of items, and validates it before memory is allocated for them.
   private static int count(ByteReader from, int itemBytes) {
     int count = from.variableInt();
     if (count > from.left() / itemBytes) {

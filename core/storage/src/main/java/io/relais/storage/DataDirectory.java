@@ -22,28 +22,30 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The data directory of a node. While it is open, no other process can use it. It contains the
-/// files `lock` and `format`, and the tables in `state`. Only its owner can read it, or a group
-/// that the owner has chosen.
+/// `lock` and `format` files, and the tables in `state`. Only the user who owns the directory can
+/// read it, or a group that this user has chosen.
 ///
-/// Owner: the caller that opened it, who must close it after the tables.
+/// Owner: the caller that opened it, which must close it after closing the tables.
 public final class DataDirectory implements AutoCloseable {
   /// The version of the data on disk, see docs/store.md.
   public static final int FORMAT = 9;
 
-  /// The file `format` while migrated tables replace the old ones. Earlier versions refuse it.
+  /// The content of the `format` file while migrated tables replace the old tables. Earlier
+  /// versions refuse to open a directory with this content.
   private static final String REPLACING = "relais store format 1, being replaced by format 5\n";
 
   private static final int FORMAT_BYTES_MAX = 200;
   private static final String LOCK = "lock";
 
-  /// The lock starts after the process ID, because on Windows other processes cannot read locked
-  /// bytes. It still overlaps the lock of earlier versions, which covers the whole file.
+  /// The offset at which the locked region of the lock file starts. It lies after the process ID,
+  /// because on Windows other processes cannot read locked bytes. The region still overlaps the
+  /// lock of earlier versions, which covers the whole file.
   private static final long LOCKED_FROM = 64;
 
   /// The folder of the tables during an import.
   private static final String IMPORTING = "state.importing";
 
-  /// A new file system has this folder.
+  /// A folder that a newly created file system already contains.
   private static final String LOST_AND_FOUND = "lost+found";
 
   /// The folder in which a backup is created.
@@ -52,22 +54,23 @@ public final class DataDirectory implements AutoCloseable {
   /// The folder of the telemetry history.
   public static final String HISTORY = "history";
 
-  /// The certificate from an ACME authority, with its key.
+  /// The file with the certificate from an ACME CA, and its private key.
   public static final String ACME = "acme.pem";
 
-  /// The keys that encrypt stored secrets.
+  /// The file with the keys that encrypt stored secrets.
   public static final String SECRET_KEY = "secret.key";
 
-  /// Marks a copy that must not reach other systems.
+  /// The file that marks this directory as a copy whose node must not connect to other systems.
   public static final String ISOLATED = "isolated";
 
-  /// The former data of a cluster member, until it has a verified copy from another node.
+  /// The folder that holds the former data of a cluster member, until the member has a verified
+  /// copy from another node.
   public static final String BEFORE_REPAIR = "before-repair";
 
-  /// The last known IP addresses of the members of a cluster.
+  /// The file with the last known IP addresses of the cluster members.
   public static final String ADDRESSES = "addresses";
 
-  /// A second copy of a member's cluster ID and roster, which outlasts a repair.
+  /// The file with a second copy of a member's cluster ID and member list. It survives a repair.
   public static final String MEMBERSHIP = "membership";
 
   /// The names of the node's own files, as regular expressions.
@@ -122,13 +125,14 @@ public final class DataDirectory implements AutoCloseable {
     return open(path, engine, "give this node a different directory with --set data=DIR");
   }
 
-  /// Keeps earlier versions from opening a data directory. Call it before the directory can get
-  /// records that they cannot read.
+  /// Prevents earlier versions from opening a data directory. Call this before storing records that
+  /// they cannot read.
   public static void raiseFormat(Path path) throws IOException {
     raiseFormat(path, ClusterFormats.OWN.newest());
   }
 
-  /// The same for the records of a cluster format.
+  /// Like [#raiseFormat(Path)], but raises the format only as far as the records of the given
+  /// cluster format require.
   public static void raiseFormat(Path path, int clusterFormat) throws IOException {
     int needed = StoreFormat.of(clusterFormat);
     Path file = path.resolve("format");
@@ -137,12 +141,13 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /// Whether a node has stored data in a directory. Until then, the format is not raised.
+  /// Whether a node has stored data in a directory. This can be read from the format, which is
+  /// raised only when a node first uses the directory.
   public static boolean wasUsed(Path path) throws IOException {
     return format(path) > StoreFormat.OLDEST;
   }
 
-  /// @param advice what the user can do if it is in use
+  /// @param advice the advice for the user in the error message if the directory is in use
   private static DataDirectory open(Path path, TableEngine engine, String advice)
       throws IOException {
     FileChannel channel = lock(path, advice);
@@ -154,9 +159,10 @@ public final class DataDirectory implements AutoCloseable {
                 .formatted(path.toAbsolutePath().normalize()));
       }
       var unused = format(path);
-      new Migration(path).discard(); // of a migration that was interrupted
-      delete(path.resolve(BACKUP)); // of a backup that was interrupted
-      // The engine does not sync the folder that contains its own.
+      new Migration(path).discard(); // left over from an interrupted migration
+      delete(path.resolve(BACKUP)); // left over from an interrupted backup
+      // The storage engine does not sync the parent of its own folder, so create and sync that
+      // folder here.
       PrivateFiles.createFolder(path.resolve("state"));
       notice = close(path);
       PrivateFiles.sync(path);
@@ -183,11 +189,11 @@ public final class DataDirectory implements AutoCloseable {
     return open(path, engine, "stop it first");
   }
 
-  /// Opens a missing or empty directory for an import, and deletes what an interrupted import has
-  /// left. Nobody can open it before [#complete].
+  /// Opens a missing or empty directory for an import, and deletes the leftovers of an interrupted
+  /// import. The directory cannot be opened normally until [#complete] is called.
   ///
-  /// @throws IOException if it contains something, or if another process uses it. The message says
-  ///   why
+  /// @throws IOException if the directory is not empty, or if another process uses it. The message
+  ///   says why
   public static DataDirectory openToFill(Path path, TableEngine engine) throws IOException {
     PrivateFiles.createFolder(path);
     requireEmpty(path);
@@ -251,9 +257,10 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /// Removes the permissions of other users, because the data contains messages and password
-  /// hashes. If the folder contains anything else, its own permissions stay.
+  /// hashes. If the directory also contains files that are not the node's, the permissions of the
+  /// directory itself stay unchanged.
   ///
-  /// @return what was changed, for the log; null: nothing
+  /// @return a notice for the log about what was changed, or null if nothing was
   private static @Nullable String close(Path path) {
     try {
       boolean isOurs;
@@ -268,7 +275,8 @@ public final class DataDirectory implements AutoCloseable {
           ? "All users of this machine could read the data directory %s. Now only its owner can. To let a group read it, run chmod 750 on the directory and on 'state'"
               .formatted(path.toAbsolutePath().normalize())
           : null;
-    } catch (IOException e) { // the owner is somebody else: of a volume, for example
+      // the directory belongs to another user, for example on a mounted volume
+    } catch (IOException e) {
       return "Others may be able to read the data directory %s, and its mode cannot be changed: %s"
           .formatted(path.toAbsolutePath().normalize(), e);
     }
@@ -309,7 +317,8 @@ public final class DataDirectory implements AutoCloseable {
         .formatted(path.toAbsolutePath().normalize(), by, advice);
   }
 
-  /// Reads the format, and finishes a migration whose tables were complete.
+  /// Reads the format. Also finishes an interrupted migration if its new tables were already
+  /// complete.
   private static int format(Path path) throws IOException {
     Path file = path.resolve("format");
     if (!Files.exists(file)) {
@@ -347,8 +356,8 @@ public final class DataDirectory implements AutoCloseable {
     return format() == StoreFormat.FIRST;
   }
 
-  /// Migrates the tables if they need it. After a crash or an error, nothing is lost, and the next
-  /// call begins again or finishes.
+  /// Migrates the tables if necessary. A crash or an error loses nothing: the next call either
+  /// restarts or finishes the migration.
   ///
   /// @throws IOException if the disk is full or the tables are damaged. The message says why
   public void migrate() throws IOException {
@@ -394,10 +403,11 @@ public final class DataDirectory implements AutoCloseable {
     return engine.hasTables(state());
   }
 
-  /// Opens the tables, and migrates them first if they need it.
+  /// Opens the tables, and migrates them first if necessary.
   ///
-  /// @param cacheBytes size of the cache
-  /// @throws IOException if the log is damaged, except at its end. The message says where
+  /// @param cacheBytes the size of the cache
+  /// @throws IOException if the write-ahead log is damaged anywhere but at its end. The message
+  ///   says where
   public Tables openTables(long cacheBytes) throws IOException {
     migrate();
     List<TableEngine.Damage> damages = engine.checkAndCutLog(state());
@@ -412,10 +422,10 @@ public final class DataDirectory implements AutoCloseable {
         "The store is damaged: " + where + "; see 'relais store check', or restore a backup");
   }
 
-  /// Opens existing tables only for reading. If they need a migration, these are the tables of a
-  /// migrated copy, which [#close] deletes.
+  /// Opens existing tables read-only. If they need a migration, this opens a migrated copy instead,
+  /// which [#close] deletes.
   ///
-  /// @throws StoreException if they are damaged
+  /// @throws StoreException if the tables are damaged
   public Tables openTablesToRead(long cacheBytes) throws IOException {
     return engine.openToRead(needsMigration() ? migration.prepare(engine) : state(), cacheBytes);
   }

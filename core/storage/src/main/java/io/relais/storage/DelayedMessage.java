@@ -1,6 +1,6 @@
 package io.relais.storage;
 
-/// A message that waits for its time.
+/// A message that is waiting to be published at a later time.
 ///
-/// @param dueAtMillis log time at which it is published
+/// @param dueAtMillis the log time at which the message is published
 public record DelayedMessage(long id, long dueAtMillis, Message message) {}

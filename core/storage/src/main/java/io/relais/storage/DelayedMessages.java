@@ -20,7 +20,8 @@ final class DelayedMessages {
   private final Schedule schedule;
   private final Sessions sessions;
   private final Messages messages;
-  private final Set<Long> changed = new HashSet<>(); // ids, in the current batch
+  // the IDs of the messages that changed in the current batch
+  private final Set<Long> changed = new HashSet<>();
   private int count;
 
   DelayedMessages(
@@ -46,7 +47,7 @@ final class DelayedMessages {
     return count;
   }
 
-  /// The batch has been written.
+  /// Called after the batch has been written.
   void onWritten() {
     changed.clear();
   }
@@ -94,9 +95,9 @@ final class DelayedMessages {
     return new Outcome.Found(true);
   }
 
-  /// Publishes a message whose time has come, unless it has expired.
+  /// Publishes a message that is due, unless it has expired.
   ///
-  /// @return false if it was dropped before
+  /// @return false if the message had already been deleted
   boolean publish(Due.DelayedDue due) {
     byte[] stored = get(due.id());
     if (stored != null) {
@@ -106,11 +107,13 @@ final class DelayedMessages {
       }
       remove(due.id(), message);
     }
-    schedule.remove(due.atMillis(), due.id()); // last, as in Wills.spend
+    // do this last, as in Wills.spend, because a crash can interrupt a long command
+    schedule.remove(due.atMillis(), due.id());
     return stored != null;
   }
 
-  /// Where a batch ends must make no difference, so changes of the current one count.
+  /// Reads a stored message, including changes in the current batch, because the result must not
+  /// depend on where a batch ends.
   private byte @Nullable [] get(long id) {
     if (changed.contains(id)) {
       batch.see();

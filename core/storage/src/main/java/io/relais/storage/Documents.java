@@ -14,11 +14,11 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/// Documents of the API: accounts, keys, rules, the audit log and so on. Each is a text in a
-/// collection. The state does not read the texts.
+/// The documents of the API: accounts, API keys, rules, the audit log and so on. Each document is a
+/// string in a collection, which the state treats as opaque.
 ///
-/// Owner: the applier. Any thread may read them. Limits: each collection has its own, so
-/// administrators can still sign in if another collection is full.
+/// Owner: the applier. Any thread may read documents. Limits: each collection has its own memory
+/// limit, so administrators can still sign in if another collection is full.
 public final class Documents {
   private static final int OVERHEAD_BYTES = 150;
 
@@ -38,7 +38,7 @@ public final class Documents {
     read(tables, this::keep);
   }
 
-  /// Reads a collection from tables that no state has opened.
+  /// Reads a collection directly from tables that have not been opened as a `State`.
   public static NavigableMap<String, String> kept(Tables tables, String collection) {
     NavigableMap<String, String> found = new TreeMap<>();
     read(
@@ -83,12 +83,12 @@ public final class Documents {
     return Set.copyOf(collections.keySet());
   }
 
-  /// The approximate memory of a collection.
+  /// The approximate memory use of a collection.
   public long bytes(String collection) {
     return bytes.getOrDefault(collection, 0L);
   }
 
-  /// The approximate memory of a document.
+  /// The approximate memory use of a document.
   public static long bytes(String id, @Nullable String content) {
     return content == null ? 0 : (long) OVERHEAD_BYTES + id.length() + content.length();
   }
@@ -106,7 +106,7 @@ public final class Documents {
     return put(c, 1);
   }
 
-  /// @param shares how many times the usual limit its collection can take
+  /// @param shares the factor by which the usual memory limit is multiplied for this collection
   Outcome put(Command.PutDocument c, int shares) {
     String before = get(c.collection(), c.id());
     if (before != null && c.isNew()) {
@@ -130,7 +130,8 @@ public final class Documents {
         : new Outcome.Found(false);
   }
 
-  /// Removes earlier contents from the files of the tables. Any thread.
+  /// Removes the former contents of documents from the files of the tables. May be called from any
+  /// thread.
   public static void purge(Tables tables) {
     tables.purge(Keys.first(Keys.DOCUMENT), Keys.behind(Keys.DOCUMENT));
   }

@@ -1,6 +1,6 @@
 package io.relais.storage;
 
-/// Why a session did not get a message. Each reason has a counter with this name.
+/// Why a session did not get a message. Each reason has a counter that is named after its label.
 public enum DropReason {
   QUEUE_FULL("queue-full"),
   STORE_FULL("store-full"),

@@ -18,13 +18,15 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The subscriptions of all persistent sessions, and the filters of streams. For each message, the
-/// applier finds the sessions and shared groups that need it in their queues. Loops only ask
-/// whether there are any ([#qosMax], [#hasQueue]).
+/// applier finds the sessions and shared groups that need the message in their queues. Loops only
+/// check whether there are any ([#qosMax], [#hasQueue]).
 ///
-/// Owner: the applier. Any thread reads the tree, and `qosMax`, `queues` and `streams` of a leaf.
+/// Owner: the applier. Any thread may read the tree, and the `qosMax`, `queues` and `streams`
+/// fields of a leaf.
 public final class DurableSubscriptions {
   private static final int CACHED_TOPICS_MAX = 10_000;
-  private static final int CACHED_SIZE_MAX = 1_024; // characters of a topic, and what matches it
+  // per cache entry: the length of the topic plus the number of matching leaves
+  private static final int CACHED_SIZE_MAX = 1_024;
 
   private static final class Leaf {
     final Subscribers byClient = new Subscribers();
@@ -38,7 +40,8 @@ public final class DurableSubscriptions {
       return byClient.isEmpty() && exclusive == null && queues.isEmpty() && streams.isEmpty();
     }
 
-    /// Any thread may call it, since it only reads sizes.
+    /// Returns the number of subscribed sessions. May be called from any thread, because it only
+    /// reads sizes.
     int sessions() {
       return byClient.size() + (exclusiveClient == null ? 0 : 1);
     }
@@ -67,7 +70,8 @@ public final class DurableSubscriptions {
       this.clientId = clientId;
     }
 
-    /// @param separate whether all its subscriptions have the same identifier
+    /// @param separate whether this match is a separate copy, whose subscriptions all have the same
+    ///   identifier
     void merge(StoredSubscription subscription, boolean separate) {
       qos = Math.max(qos, subscription.qos());
       retainAsPublished |= subscription.retainAsPublished();
@@ -86,12 +90,14 @@ public final class DurableSubscriptions {
   private long cachedVersion;
   private final AtomicInteger streamCount = new AtomicInteger();
 
-  /// Changes whenever [#qosMax] or [#hasStream] may return something else.
+  /// Returns a number that changes whenever the result of [#qosMax] or [#hasStream] may have
+  /// changed.
   public long version() {
     return tree.version();
   }
 
-  /// The highest QoS of the matching subscriptions; -1 if there are none. Any thread.
+  /// Returns the highest QoS of the matching subscriptions, or -1 if there are none. May be called
+  /// from any thread.
   public int qosMax(String topic) {
     int[] highestQos = {-1};
     tree.match(topic, leaf -> highestQos[0] = Math.max(highestQos[0], leaf.qosMax));
@@ -99,14 +105,16 @@ public final class DurableSubscriptions {
   }
 
   /// Visits all filters with their number of persistent sessions, in no particular order. The
-  /// numbers may be slightly old. Any thread.
+  /// numbers may be slightly out of date. May be called from any thread.
   ///
-  /// @param visitor gets shared filters with `$share/` and the name of the group
+  /// @param visitor receives each filter and its count. Shared filters include `$share/` and the
+  ///   name of the group
   public void forEachFilter(ObjIntConsumer<String> visitor) {
     tree.forEach((filter, leaf) -> tell(filter, leaf, visitor));
   }
 
-  /// The number of persistent sessions with this subscription. Any thread.
+  /// Returns the number of persistent sessions with this subscription. May be called from any
+  /// thread.
   public int count(SubscriptionFilter filter) {
     Leaf leaf = tree.get(filter.filter());
     if (leaf == null) {
@@ -127,7 +135,7 @@ public final class DurableSubscriptions {
         (group, queue) -> visitor.accept(queue.filter.text(), queue.members.size()));
   }
 
-  /// Whether a shared group has a queue. Any thread.
+  /// Whether a shared group has a queue. May be called from any thread.
   public boolean hasQueue(SubscriptionFilter shared) {
     return queue(shared) != null;
   }
@@ -137,7 +145,8 @@ public final class DurableSubscriptions {
     return leaf == null ? null : leaf.queues.get(key(shared));
   }
 
-  /// A named queue and a shared group can have the same name. No name contains a slash.
+  /// Returns the key in a leaf's `queues`. A named queue and a shared group can have the same name,
+  /// so named queues get a leading slash, which no name contains.
   private static String key(SubscriptionFilter shared) {
     String name = requireNonNull(shared.group());
     return shared.kind() == SubscriptionFilter.Kind.QUEUE ? "/" + name : name;
@@ -172,12 +181,12 @@ public final class DurableSubscriptions {
     }
   }
 
-  /// Whether a stream matches a topic. Any thread.
+  /// Whether a stream matches a topic. May be called from any thread.
   public boolean hasStream(String topic) {
     return countStreams(topic) > 0;
   }
 
-  /// The number of streams that match a topic. Any thread.
+  /// Returns the number of streams that match a topic. May be called from any thread.
   public int countStreams(String topic) {
     if (streamCount.get() == 0) {
       return 0;
@@ -276,7 +285,8 @@ public final class DurableSubscriptions {
     }
   }
 
-  /// Adds the leaf to the tree again if its `qosMax` has changed, because this changes the version.
+  /// If the leaf's `qosMax` has changed, puts the leaf into the tree again in order to change the
+  /// tree's version.
   private void refresh(String filter, Leaf leaf) {
     int highestQos = qosMax(leaf);
     if (highestQos != leaf.qosMax) {
@@ -311,8 +321,9 @@ public final class DurableSubscriptions {
     return leaves;
   }
 
-  /// The sessions that get a message, each once [MQTT-3.3.4-2], or once for each identifier if it
-  /// wants separate copies [MQTT-3.3.4-5]. Does not include members of shared groups.
+  /// Returns the sessions that get a message. Each session appears once [MQTT-3.3.4-2], or once for
+  /// each subscription identifier if it wants separate copies [MQTT-3.3.4-5]. Members of shared
+  /// groups are not included.
   List<Match> match(Message message, Sessions sessions) {
     List<Leaf> leaves = leaves(message.topic());
     if (leaves.isEmpty()) {
@@ -332,7 +343,7 @@ public final class DurableSubscriptions {
               });
       return matches;
     }
-    // The copies of a session have the order of the leaves, which is the same on every node.
+    // A session's copies are in the order of the leaves, which is the same on every node.
     Map<String, Match> matches = new LinkedHashMap<>();
     for (Leaf leaf : leaves) {
       leaf.forEach(
@@ -361,7 +372,7 @@ public final class DurableSubscriptions {
     return found;
   }
 
-  /// [MQTT-3.8.3-3]
+  /// Whether the No Local option excludes a client's own message [MQTT-3.8.3-3].
   private static boolean isEcho(Message message, String clientId, StoredSubscription subscription) {
     return subscription.noLocal() && clientId.equals(message.publisher());
   }

@@ -6,7 +6,8 @@ import java.util.List;
 /// Applies one [Command.Evict]. It never touches retained or delayed messages, or the queues of
 /// shared groups and named queues.
 ///
-/// Owner: the applier. Limits: [#MESSAGES_MAX] messages, so that other commands do not wait long.
+/// Owner: the applier. Limits: [#MESSAGES_MAX] messages per command, so that other commands do not
+/// wait long.
 final class Eviction {
   private static final int MESSAGES_MAX = 10_000;
 
@@ -17,7 +18,7 @@ final class Eviction {
   private long freedBytes;
   private int dropped;
 
-  /// @param afterDrop is run after each entry that was dropped
+  /// @param afterDrop runs after each dropped entry, so that the caller can limit its memory use
   Eviction(Sessions sessions, Queues queues, Effects effects, Runnable afterDrop) {
     this.sessions = sessions;
     this.queues = queues;
@@ -43,10 +44,13 @@ final class Eviction {
     return freedBytes < c.bytes() && dropped < MESSAGES_MAX;
   }
 
-  /// Messages that were sent stay, because the client may have received them. So does every message
-  /// that the session has taken from a named queue: the others returned when the client left.
+  /// Drops the oldest unsent messages of a session. Sent messages are kept, because the client may
+  /// have received them. This covers all messages that the session still holds from a named queue,
+  /// because the unsent ones were returned to that queue when the client disconnected.
   private void dropFrom(StoredSession session, Command.Evict c) {
-    session.queue.dropsFrom = Queue.UNKNOWN; // a full queue spares the session's whole window
+    // reset the cached position: dropping from a full queue skips the session's whole window, but
+    // eviction does not
+    session.queue.dropsFrom = Queue.UNKNOWN;
     while (needsMore(c)) {
       QueueEntry oldest = queues.dropOldest(session.queue, 0, session.sentBelow);
       if (oldest == null) {

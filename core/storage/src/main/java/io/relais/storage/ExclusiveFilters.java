@@ -59,9 +59,9 @@ final class ExclusiveFilters {
     return true;
   }
 
-  /// Frees a filter if this client holds it by this session.
+  /// Releases a filter if the given client and session hold it.
   ///
-  /// @param node the node of a transient session; null: the session is persistent
+  /// @param node the node of a transient session, or null if the session is persistent
   void free(String clientId, @Nullable String node, String filter) {
     ExclusiveHolder holder = holders.get(filter);
     if (holder != null
@@ -71,7 +71,7 @@ final class ExclusiveFilters {
     }
   }
 
-  /// Frees the filters that transient sessions of older incarnations of a node held.
+  /// Releases the filters that are held by transient sessions from earlier incarnations of a node.
   void freeBefore(String node, long incarnation) {
     List<String> lost = new ArrayList<>();
     holders.forEach(

@@ -6,9 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The client that holds an exclusive filter.
 ///
-/// @param node the node that a transient session is connected to; null: the session is persistent,
-///   and the filter is one of its subscriptions
-/// @param incarnation of that node; 0 without a node
+/// @param node the node to which a transient session is connected. Null if the session is
+///   persistent, in which case the filter is one of its subscriptions
+/// @param incarnation the incarnation of that node, or 0 if `node` is null
 public record ExclusiveHolder(String clientId, @Nullable String node, long incarnation) {
 
   public void write(ByteWriter to) {

@@ -9,15 +9,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tells from the modification time of a folder whether its file names need a sync. Changes within
-/// one tick of the file system's clock get the same time, so a time can be trusted only after a
-/// sync that began when its tick was over.
+/// Uses the modification time of a folder to decide whether its directory entries need an fsync.
+/// Changes within one tick of the file system's clock get the same time, so an unchanged time can
+/// be trusted only after a sync that began when that tick was over.
 ///
 /// Owner: one thread at a time.
 public final class FolderChanges {
   private static final Duration FINE_TICK = Duration.ofMillis(50);
 
-  /// For file systems that store whole seconds. FAT stores only even seconds.
+  /// The tick of file systems that store only whole seconds. FAT stores only even seconds.
   private static final Duration COARSE_TICK = Duration.ofSeconds(2).plus(FINE_TICK);
 
   /// Syncs the folder.
@@ -28,7 +28,7 @@ public final class FolderChanges {
   private final Path folder;
   private final LongSupplier nanoTime;
   private @Nullable FileTime modified;
-  private long seenNanos; // when that time was first read
+  private long seenNanos; // when the current value of `modified` was first read
   private boolean isSettled;
 
   public FolderChanges(Path folder, LongSupplier nanoTime) {

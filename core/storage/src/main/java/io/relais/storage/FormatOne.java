@@ -8,15 +8,15 @@ import io.relais.storage.table.Tables;
 import io.relais.storage.table.Writes;
 import java.util.function.BiConsumer;
 
-/// Rewrites the records of store format 1 that have another layout in format 5:
+/// Migrates the records of store format 1 whose layout is different in format 5.
 ///
-/// - A session contains its will, which does not count in the bytes of the store.
-/// - A retained message does not name its place in the schedule. The schedule also has the expiries
-///   of retained messages that were replaced.
+/// In format 1, a session record contains its will, which is not counted in the size of the store.
+/// Also, a retained message does not refer to its entry in the schedule, and the schedule still
+/// contains the expiries of retained messages that were replaced.
 ///
-/// An interrupted run leaves a mix of both formats, so [Migration] lets it work on a copy.
+/// An interrupted run leaves a mix of both formats, so [Migration] runs it on a copy.
 ///
-/// Owner: one thread. Limits: a batch of [#BATCH_BYTES].
+/// Owner: one thread. Limits: writes in batches of [#BATCH_BYTES].
 final class FormatOne {
   private static final int BATCH_BYTES = 1 << 20;
   private static final int SESSION_CONNECTED = 2;
@@ -68,10 +68,10 @@ final class FormatOne {
     if ((flags & SESSION_CONNECTED) != 0) {
       from.sized(); // node
     }
-    for (int i = 0; i < 4; i++) { // incarnation, expiry, window, what was sent
+    for (int i = 0; i < 4; i++) { // incarnation, expiry, window, sent position
       from.variable();
     }
-    from.skip(4 * Long.BYTES); // when the will and the end are due
+    from.skip(4 * Long.BYTES); // when the will and the session's end are due
     int beforeWill = session.length - from.left();
     int willBytes = 0;
     long delaySeconds = 0;
@@ -97,8 +97,8 @@ final class FormatOne {
 
   private void scheduleRetained(byte[] at, byte[] retained) {
     var from = new ByteReader(retained);
-    from.skip(1 + Long.BYTES); // flags, when it was stored
-    from.variable(); // bytes of the message
+    from.skip(1 + Long.BYTES); // flags, time of storage
+    from.variable(); // size of the message
     long expiresAtMillis = from.u8();
     long number = expiresAtMillis == 0 ? 0 : ++lastNumber;
     value.clear().bytes(retained, 0, retained.length - from.left());

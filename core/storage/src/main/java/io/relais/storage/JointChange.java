@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Applies one [Command.Together]. Room that it frees does not count, so no change can fail after
-/// the check.
+/// Applies one [Command.Together]. The space check ignores the space that the changes free, so no
+/// change can fail after the check.
 ///
 /// Owner: the applier.
 final class JointChange {
@@ -59,7 +59,8 @@ final class JointChange {
     };
   }
 
-  /// Counts the new content, and returns the old one.
+  /// Adds the growth that the new content causes to the total of its collection, and returns the
+  /// old content.
   private @Nullable String replaced(String collection, String id, String content) {
     String before = documents.get(collection, id);
     long growth = Documents.bytes(id, content) - Documents.bytes(id, before);

@@ -3,12 +3,14 @@ package io.relais.storage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A stored session at one moment.
+/// A snapshot of a stored session.
 ///
-/// @param owner the node that the client is connected to; null: it is not connected
-/// @param expirySeconds starts when the connection ends; [Command#NEVER]: never
-/// @param endsAtMillis when the session ends if the client does not return, in log time; 0: never
-/// @param queuedMessages includes messages in flight
+/// @param owner the node to which the client is connected, or null if the client is offline
+/// @param expirySeconds the session expiry interval, which starts when the connection ends, or
+///   [Command#NEVER]
+/// @param endsAtMillis the log time at which the session ends unless the client reconnects, or 0
+///   for never
+/// @param queuedMessages the number of queued messages, including messages in flight
 public record KeptSession(
     String clientId,
     boolean persistent,

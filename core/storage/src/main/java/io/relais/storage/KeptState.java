@@ -5,31 +5,31 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Questions about the state. The applier's thread answers them, so they must be quick.
+/// Queries on the state. They run on the applier thread, so they must be fast.
 public interface KeptState {
   /// @return null if the client is unknown
   @Nullable KeptSession keptSession(String clientId);
 
-  /// Reads a page of a session's queue, starting at a sequence.
+  /// Reads a page of a session's queue, starting at a sequence number.
   List<QueueEntry> readQueue(String clientId, long from, int entriesMax, long bytesMax);
 
   /// Reads a page of the retained messages that match a filter.
   ///
-  /// @param after the last topic of the previous page; null: start with the first
+  /// @param after the last topic of the previous page, or null for the first page
   State.RetainedPage readRetained(String filter, @Nullable String after, int limit);
 
   /// Reads a page of the delayed messages, in the order in which they were received.
   ///
-  /// @param afterId the last ID of the previous page; 0: start with the first
+  /// @param afterId the last ID of the previous page, or 0 for the first page
   List<DelayedMessage> readDelayed(long afterId, int limit);
 
   /// The queues of `$queue` filters, sorted by filter.
   List<KeptQueue> namedQueues();
 
-  /// What waits in the queue of a shared group, or in a named one.
+  /// The depth of the queue of a shared group, or of a named queue.
   ///
-  /// @param head no entry has a lower sequence
-  /// @param next the sequence of the next entry
+  /// @param head a lower bound for the sequence numbers of the entries
+  /// @param next the sequence number of the next entry to be added
   record Depth(
       SubscriptionFilter filter, long id, int messages, long bytes, long head, long next) {}
 
@@ -37,8 +37,8 @@ public interface KeptState {
     throw new UnsupportedOperationException("This state is from before 1.1.0");
   }
 
-  /// Counts for these mount points from now on, and for no others. A new one costs a pass over all
-  /// sessions and its retained messages.
+  /// Tracks the usage of exactly these mount points from now on. Adding a mount point requires a
+  /// scan of all sessions and of the mount point's retained messages.
   default void countFor(Map<String, MountUsage> byPrefix) {
     throw new UnsupportedOperationException("This state is from before 1.1.0");
   }
@@ -46,8 +46,8 @@ public interface KeptState {
   /// Finds the persistent sessions and shared groups that match a topic.
   Matching matching(String topic);
 
-  /// @param sessions matching subscriptions by client ID
-  /// @param groups matching shared groups with a queue
+  /// @param sessions the matching subscriptions by client ID
+  /// @param groups the matching shared groups that have a queue
   record Matching(
       Map<String, List<StoredSubscription>> sessions, List<SubscriptionFilter> groups) {}
 }

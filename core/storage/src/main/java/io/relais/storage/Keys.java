@@ -5,8 +5,8 @@ import io.relais.storage.table.Writes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// The keys of the state. The first letter of a key names its table. Changes of the keys change the
-/// format on disk, see docs/internals/store-format.md.
+/// The keys of the state's records. The first letter of a key identifies its table. Changing the
+/// keys changes the format on disk, see docs/internals/store-format.md.
 public final class Keys {
   public static final char META = (char) Writes.HEAD_KEY; // one record: position, times, counts
   public static final char LIMITS = 'l'; // one record: the limits as they were last set
@@ -16,20 +16,21 @@ public final class Keys {
   public static final char SESSION = 's'; // client id -> session
   public static final char SUBSCRIPTION = 'b'; // client id, filter -> options
   public static final char WILL = 'w'; // client id -> will
-  public static final char WILL_TOPIC = 'j'; // topic of a will -> when a client published there
+  // topic of a will -> when a client last published to it
+  public static final char WILL_TOPIC = 'j';
   public static final char EXCLUSIVE = 'e'; // filter -> holder
   public static final char QUEUE = 'h'; // queue -> head, next, count, bytes
   public static final char ENTRY = 'q'; // queue, sequence -> entry
-  public static final char RELEASED = 'x'; // queue, sequence: PUBREC came
-  public static final char PACKET_ID = 'f'; // queue, sequence -> another packet id than the usual
+  public static final char RELEASED = 'x'; // queue, sequence: PUBREC was received
+  // queue, sequence -> packet id, if it differs from the default
+  public static final char PACKET_ID = 'f';
   public static final char GROUP = 'g'; // shared filter -> its queue
   public static final char ORIGIN =
       'o'; // queue, sequence -> shared filter that the entry came from
   public static final char RECEIVED = 'i'; // queue of the session, packet id: QoS 2, inbound
   public static final char GARBAGE = 'k'; // queue that has ended and still has entries
   public static final char POOLED = 'p'; // message id -> message that several records refer to
-  public static final char REFERENCES =
-      'c'; // message id -> how many records refer to it, its bytes
+  public static final char REFERENCES = 'c'; // message id -> reference count, message size
   public static final char RETAINED = 'r'; // topic -> message
   public static final char DELAYED = 'y'; // number -> time, message
   public static final char DUE = 'd'; // time, number -> what is due
@@ -63,8 +64,8 @@ public final class Keys {
     return start(key, SUBSCRIPTION).sized(clientId).bytes(filter.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Uses 0 instead of `/`, because no topic contains it. So a topic comes right before its
-  /// subtopics.
+  /// Builds the key of a retained message. Each `/` is replaced with a zero byte, which no topic
+  /// contains, so that a topic sorts directly before its subtopics.
   public static ByteWriter retained(ByteWriter key, byte[] topic) {
     start(key, RETAINED);
     for (byte b : topic) {
@@ -83,7 +84,7 @@ public final class Keys {
     return new byte[] {(byte) (table + 1)};
   }
 
-  /// The first key after all keys with this prefix. Its last byte must not be 255.
+  /// The first key after all keys with this prefix. The prefix must contain a byte other than 255.
   public static byte[] behind(byte[] prefix) {
     byte[] behind = Arrays.copyOf(prefix, prefix.length);
     for (int i = behind.length - 1; i >= 0; i--) {

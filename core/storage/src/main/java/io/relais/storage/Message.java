@@ -30,11 +30,13 @@ public final class Message {
 
   /// @param topicBytes the topic in UTF-8
   /// @param properties the properties that are forwarded unchanged, encoded as in MQTT 5.0 but
-  ///   without their length. Does not include topic alias, expiry and subscription identifiers
-  /// @param qos as published
-  /// @param retain as published
-  /// @param expiresAtMillis in log time; 0: never
-  /// @param publisher the client ID of the publisher, for no-local; null: the broker itself
+  ///   without the Property Length field. They do not include the topic alias, the expiry or
+  ///   subscription identifiers
+  /// @param qos the QoS with which the message was published
+  /// @param retain the retain flag with which the message was published
+  /// @param expiresAtMillis the log time at which the message expires, or 0 for never
+  /// @param publisher the client ID of the publisher, for the No Local option, or null for the
+  ///   broker itself
   public Message(
       String topic,
       byte[] topicBytes,
@@ -68,7 +70,8 @@ public final class Message {
     return new Message(topic, topicBytes, payload, properties, qos, retain, atMillis, publisher);
   }
 
-  /// The same message with an array of equal contents, which other messages may share.
+  /// Returns this message with a different payload array that has the same contents, so that
+  /// several messages can share one array.
   public Message withPayload(byte[] equal) {
     return equal == payload
         ? this
@@ -76,7 +79,7 @@ public final class Message {
             topic, topicBytes, equal, properties, qos, retain, expiresAtMillis, publisher);
   }
 
-  /// The same message with another topic and a later expiry.
+  /// Returns a copy with a different topic, and with its expiry postponed by `millis`.
   public Message delayed(String laterTopic, long millis) {
     return new Message(
         laterTopic,
@@ -130,14 +133,16 @@ public final class Message {
     return OVERHEAD_BYTES + topicBytes.length + payload.length + properties.length;
   }
 
-  /// Counts a session that keeps this object in memory, so that a budget can charge it only once.
-  /// Any thread.
+  /// Registers a session that keeps this object in memory, so that a memory budget is charged only
+  /// once for the object. May be called from any thread.
   ///
-  /// @return whether it is the first holder
+  /// @return whether the session is the first holder
   public boolean addHolder() {
     return (int) HOLDERS.getAndAdd(this, 1) == 0;
   }
 
+  /// Unregisters a holder.
+  ///
   /// @return whether it was the last holder
   public boolean removeHolder() {
     return (int) HOLDERS.getAndAdd(this, -1) == 1;

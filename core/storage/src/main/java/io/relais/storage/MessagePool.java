@@ -8,11 +8,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Messages that several records use. Each is stored once, with the number of records, and is
-/// deleted with the last of them. A message that only one record uses is stored there, not here.
+/// Stores the messages that several records refer to. Each message is stored once with a reference
+/// count, and is deleted with its last reference. A message that only one record uses is stored in
+/// that record, not in the pool.
 ///
-/// Owner: the applier. Limits: the counts of [#KNOWN_MAX] messages are in memory, and those that
-/// the current batch has changed. Messages that were read take [#RECENT_BYTES_MAX].
+/// Owner: the applier. Limits: the reference counts of [#KNOWN_MAX] messages are cached, plus the
+/// counts that the current batch has changed. The cache of messages that were read uses up to
+/// [#RECENT_BYTES_MAX].
 final class MessagePool {
   private static final int KNOWN_MAX = 50_000;
   private static final long RECENT_BYTES_MAX = 8 << 20;
@@ -34,7 +36,8 @@ final class MessagePool {
   private final Map<Long, Count> known = new LinkedHashMap<>();
   private final List<Long> changed = new ArrayList<>();
 
-  /// What was read in this batch. All queues that have a message drop it at about the same time.
+  /// A cache of the messages that were read in this batch. It helps because all queues that contain
+  /// a message tend to drop it at about the same time.
   private final LinkedHashMap<Long, Message> recent = new LinkedHashMap<>();
 
   private long recentBytes;
@@ -45,9 +48,9 @@ final class MessagePool {
     this.usage = usage;
   }
 
-  /// Stores a message that several records will use. Call [#refer] for each of them.
+  /// Stores a message that several records will use. Call [#refer] for each of these records.
   ///
-  /// @return its ID
+  /// @return the ID of the pooled message
   long add(Message message) {
     long id = progress.newNumber();
     Keys.number(batch.key, Keys.POOLED, id);
@@ -57,10 +60,10 @@ final class MessagePool {
     return id;
   }
 
-  /// Stores a message that was in a single record until now. That record is already counted, and
-  /// must refer to the message from now on.
+  /// Moves a message that was stored in a single record into the pool. That record is counted as
+  /// the first reference, and must refer to the pooled message from now on.
   ///
-  /// @return its ID
+  /// @return the ID of the pooled message
   long takeOver(Message message) {
     long id = add(message);
     addReference(id);
@@ -69,7 +72,7 @@ final class MessagePool {
 
   /// Counts a new record that uses a message.
   ///
-  /// @param id 0: the message is in the record itself
+  /// @param id the ID of the pooled message, or 0 if the message is stored in the record itself
   void refer(long id, Message message) {
     if (id == 0 || addReference(id) == 1) {
       usage.addMessage(message.bytes());
@@ -83,10 +86,10 @@ final class MessagePool {
     return count.references;
   }
 
-  /// Must be called when a record that uses a message was deleted. Deletes the message with its
-  /// last record.
+  /// Must be called after a record that uses a message has been deleted. Deletes the message when
+  /// its last reference is gone.
   ///
-  /// @param id 0: the message was in the record itself
+  /// @param id the ID of the pooled message, or 0 if the message was stored in the record itself
   /// @param messageBytes the size of the message
   void release(long id, int messageBytes) {
     if (id != 0) {
@@ -164,7 +167,8 @@ final class MessagePool {
     changed.clear();
   }
 
-  /// Forgets messages and the oldest counts. Call it after the batch has been written.
+  /// Clears the message cache, and evicts the oldest cached counts. Call this after the batch has
+  /// been written.
   void trim() {
     if (!recent.isEmpty()) {
       recent.clear();

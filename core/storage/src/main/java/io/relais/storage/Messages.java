@@ -28,7 +28,7 @@ final class Messages {
   private final Runnable relief;
   private long publishedBytes;
 
-  /// @param memoryRelief is run after each entry that was dropped
+  /// @param memoryRelief runs after each dropped entry, to limit the memory that one command uses
   Messages(
       Usage usage,
       MessagePool pool,
@@ -57,8 +57,8 @@ final class Messages {
   Outcome append(Command.Append c) {
     StoredSession publisher = sessions.owned(c.clientId(), c.epoch());
     if (publisher == null && c.epoch() != 0) {
-      // The client publishes it again elsewhere. By now it may have published newer ones, too, and
-      // this one must not take the place of what they retained.
+      // The client will resend the message on its new connection. It may already have published
+      // newer messages there, and this message must not replace the ones that were retained.
       return Sessions.moved(c.clientId());
     }
     if (publisher == null || c.receivedId() == 0) {
@@ -74,14 +74,14 @@ final class Messages {
     return outcome;
   }
 
-  /// Publishes a delayed message. It is stored like any other, and the node sends it to everybody
-  /// else.
+  /// Publishes a delayed message. It is stored like any other message, and the node sends it to the
+  /// subscribers that do not get it from the store.
   void publish(Message message) {
     publishedBytes += message.bytes();
     publishGiven(message);
   }
 
-  /// The same for a will, which makes no other will outdated.
+  /// Like [#publish], but for a will. Publishing a will never makes another will outdated.
   void publishWill(Message will) {
     publishedBytes += will.bytes();
     var unused = keepAndSend(will);
@@ -99,14 +99,15 @@ final class Messages {
     return new Outcome.Found(true);
   }
 
-  /// Like [#publish], for a message that a command has brought, which counts for its batch already.
+  /// Like [#publish], but for a message that is part of a command, so that its size already counts
+  /// towards the batch.
   void publishGiven(Message message) {
     if (keepAndSend(message) && message.retain()) {
       willTopics.onRetained(message, null);
     }
   }
 
-  /// @return false if the store has refused it
+  /// @return false if the store refused the message
   private boolean keepAndSend(Message message) {
     Outcome outcome = keep(message, List.of(), 0);
     if (outcome instanceof Outcome.Refused refused) {
@@ -129,15 +130,17 @@ final class Messages {
     publishedBytes = 0;
   }
 
-  // ---- one message
+  // ---- storing a single message
 
-  /// @param served shared groups with a chosen member do not get the message in their queue
+  /// @param served how each shared group gets the message. A group for which a member has already
+  ///   been chosen does not get the message in its queue
   private Outcome keep(Message message, List<Command.Served> served, long arrivalMillis) {
     List<Match> matches = subscriptions.match(message, sessions);
     List<SharedQueue> groups =
         message.qos() == 0 ? List.of() : without(served, subscriptions.queues(message.topic()));
     if (!usage.hasRoomFor(message)) {
-      // The first ones drop messages to make room. This must be the same on every node.
+      // The first queues in the list drop messages to make room, so the order must be the same on
+      // every node.
       matches = sorted(matches, match -> match.clientId);
       groups = sorted(groups, group -> group.filter.text());
     }
@@ -243,7 +246,7 @@ final class Messages {
   /// @return false if the message must wait in its stream until there is room
   boolean queueReplayed(StoredSession session, Message message, int[] ids) {
     boolean isFull = isFull(session.queue, message);
-    if (isFull && session.queue.count() == 0) { // it will never fit
+    if (isFull && session.queue.count() == 0) { // the message will never fit
       effects.dropped(session.clientId, message, DropReason.QUEUE_FULL);
       return true;
     }
@@ -288,7 +291,7 @@ final class Messages {
     return new Outcome.Found(wasReceived);
   }
 
-  /// The client has sent PUBREC, so it only gets PUBREL for this entry.
+  /// The client has sent PUBREC, so from now on it is only sent PUBREL for this entry.
   Outcome onPubrec(Command.PubrecReceived c) {
     StoredSession session = sessions.owned(c.clientId(), c.epoch());
     return session == null
@@ -316,9 +319,9 @@ final class Messages {
     return Outcome.DONE;
   }
 
-  // ---- room
+  // ---- making room
 
-  /// @return which queue or limit is full; null: none
+  /// @return a description of the first full queue or exceeded limit, or null if there is none
   private @Nullable String firstFull(
       Message message, List<Match> matches, List<SharedQueue> groups) {
     if (!usage.hasRoomFor(message)) {
@@ -382,11 +385,11 @@ final class Messages {
   /// Drops the oldest entries that are not in flight, until there is room for a message.
   ///
   /// @param owner the owner of the queue, for reports about dropped messages
-  /// @param session the session of the queue; null: it belongs to a shared group
+  /// @param session the session of the queue, or null if the queue belongs to a shared group
   /// @return false if there is no room, and nothing more can be dropped
   private boolean makeRoom(
       String owner, Queue queue, int window, Message message, @Nullable StoredSession session) {
-    // Entries below this were sent. The window may have been larger then.
+    // Entries below this sequence have been sent, possibly while the window was larger.
     long sentBelow = session == null ? 0 : session.sentBelow;
     while (true) {
       boolean isFull = isFull(queue, message);

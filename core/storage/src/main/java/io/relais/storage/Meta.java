@@ -2,15 +2,15 @@ package io.relais.storage;
 
 import io.relais.storage.table.ByteReader;
 
-/// The record of [Keys#META], which every batch writes again. It contains the position, the time,
-/// and the size of the state.
+/// The [Keys#META] record, which every batch rewrites. It contains the position, the time, and the
+/// size of the state.
 ///
 /// @param syncedPosition the last position that is known to be synced
 /// @param logTimeMillis the log time of the last command
-/// @param wallMillis the system time of the last commit; 0: there was none
+/// @param wallMillis the system time of the last commit, or 0 if there has been none
 /// @param lastNumber the last number that was assigned
-/// @param queuedMessages entries of all queues, except those that have ended
-/// @param bytes size of all messages and wills, each counted once
+/// @param queuedMessages the number of entries in all queues, excluding queues that have ended
+/// @param bytes the size of all messages and wills, each counted once
 public record Meta(
     long position,
     long syncedPosition,
@@ -25,7 +25,7 @@ public record Meta(
 
   public static final Meta EMPTY = new Meta(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
-  /// The numbers in the order of the batch's head.
+  /// Returns the values in the order in which they appear in the batch header.
   public long[] numbers() {
     return new long[] {
       position,

@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 
-/// Migrates the tables of a data directory in a copy, so that a crash or a full disk leaves them as
-/// they were. The copy shares the sorted files with the original, and needs room only for the
-/// records that change.
+/// Migrates a copy of a data directory's tables, so that a crash or a full disk leaves the original
+/// unchanged. The copy shares the sorted table files with the original, and needs disk space only
+/// for the records that change.
 ///
-/// Owner: who holds the [DataDirectory].
+/// Owner: the thread that holds the [DataDirectory].
 final class Migration {
   static final String COPY = "state.migrating";
 
@@ -29,9 +29,9 @@ final class Migration {
     this.copy = directory.resolve(COPY);
   }
 
-  /// Makes the migrated copy, and syncs it.
+  /// Creates the migrated copy and syncs it.
   ///
-  /// @return its folder
+  /// @return the folder of the copy
   /// @throws StoreException if the original is damaged
   /// @throws IOException if the copy cannot be written
   Path prepare(TableEngine engine) throws IOException {

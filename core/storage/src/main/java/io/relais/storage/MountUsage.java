@@ -5,19 +5,20 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What one tenant has in the state. Each node counts this for itself: it is not stored, and no
-/// command depends on it.
+/// The resources that one tenant uses in the state. Each node computes the usage locally: it is not
+/// stored, and no command depends on it.
 ///
 /// Owner: the applier. Any thread may call the public methods.
 public final class MountUsage {
-  final Set<String> namedQueues = ConcurrentHashMap.newKeySet(); // their filters
+  final Set<String> namedQueues = ConcurrentHashMap.newKeySet(); // the filters of the named queues
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong offlineBytes = new AtomicLong();
   private final Set<String> persistent = ConcurrentHashMap.newKeySet();
   private final Map<String, String> nodeByClient = new ConcurrentHashMap<>();
   private final Map<String, Integer> clientsByNode = new ConcurrentHashMap<>();
 
-  /// Retained and delayed messages, and a message once for each queue that has it.
+  /// Returns the size of the tenant's retained, delayed and queued messages. A queued message
+  /// counts once for each queue that contains it.
   public long bytes() {
     return bytes.get();
   }
@@ -31,7 +32,7 @@ public final class MountUsage {
     return namedQueues.size();
   }
 
-  /// @param filter like `$queue/jobs/acme/#`
+  /// @param filter the queue's filter, such as `$queue/jobs/acme/#`
   public boolean hasQueue(String filter) {
     return namedQueues.contains(filter);
   }

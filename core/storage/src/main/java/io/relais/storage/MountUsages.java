@@ -4,7 +4,7 @@ import io.relais.protocol.Mount;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// Passes changes of the state to the [MountUsage] that they concern.
+/// Forwards changes of the state to the [MountUsage] of the affected tenant.
 ///
 /// Owner: the applier.
 final class MountUsages {
@@ -35,7 +35,7 @@ final class MountUsages {
     }
   }
 
-  /// For a retained or delayed message.
+  /// Records a change in the size of the retained or delayed messages on a topic.
   void onBytes(String topic, long deltaBytes) {
     MountUsage usage = Mount.find(byPrefix, topic);
     if (usage != null) {

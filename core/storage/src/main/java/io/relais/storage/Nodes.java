@@ -5,18 +5,20 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// The nodes that the state knows: the last incarnation of each, and the last batch that it sent.
+/// The nodes that the state knows: the latest incarnation of each node, and the last batch that it
+/// sent.
 ///
 /// Owner: the applier.
 public final class Nodes {
-  /// What is known of a node.
+  /// The latest information about a node.
   ///
-  /// @param aliveMillis the log time of the last batch of this incarnation; 0: unknown
-  /// @param endedMillis the same for the incarnation before
+  /// @param aliveMillis the log time of the last batch of this incarnation, or 0 if unknown
+  /// @param endedMillis the log time of the last batch of the previous incarnation, or 0 if unknown
   public record Last(long incarnation, long sequence, long aliveMillis, long endedMillis) {
     static final Last NONE = new Last(0, 0, 0, 0);
 
-    /// A node that is alone sends no batches, and has only the first number.
+    /// Decodes a record. A standalone node sends no batches, so its record contains only the
+    /// incarnation.
     public static Last read(ByteReader record) {
       return new Last(record.variable(), optional(record), optional(record), optional(record));
     }
@@ -50,8 +52,9 @@ public final class Nodes {
     return byName.keySet();
   }
 
-  /// An older incarnation than the last one is nothing new: the others had given the node up, and
-  /// it was back before that was in the log.
+  /// Records a new incarnation of a node. An incarnation older than the latest one is ignored. That
+  /// happens if the other nodes had declared the node dead, and it came back before their decision
+  /// reached the log.
   void put(String node, long incarnation) {
     Last last = last(node);
     if (incarnation > last.incarnation) {
@@ -59,7 +62,7 @@ public final class Nodes {
     }
   }
 
-  /// @return false: this batch was applied before, or comes from an earlier incarnation
+  /// @return false if this batch was already applied, or comes from an earlier incarnation
   boolean begin(Command.BeginBatch c) {
     Last last = last(c.node());
     boolean isNext =

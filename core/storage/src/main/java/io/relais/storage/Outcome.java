@@ -14,20 +14,20 @@ public sealed interface Outcome {
 
   record Done() implements Outcome {}
 
-  /// Nothing has changed.
+  /// The command was refused and changed nothing.
   ///
   /// @param cause why the message was dropped, for the counters
   record Refused(ReasonCode reason, DropReason cause, String why) implements Outcome {}
 
-  /// @param headSequence the oldest entry of the queue. If the queue is empty, this is
-  ///   `nextSequence`
+  /// @param headSequence the sequence of the oldest entry in the queue, or `nextSequence` if the
+  ///   queue is empty
   /// @param nextSequence the sequence of the next new entry
   /// @param sentBelow entries below this sequence were sent to an earlier connection
-  /// @param owed subscriptions that still need retained messages, each with the last topic that was
-  ///   checked, or an empty string. Also replays, each with its [ReplayPosition]
+  /// @param owed the subscriptions that still need retained messages, each with the last topic that
+  ///   was checked or an empty string, and the replays, each with its [ReplayPosition]
   /// @param receivedIds packet IDs of QoS 2 messages that the client has not released yet
-  /// @param droppedWill whether an earlier will was waiting, and was dropped because the client has
-  ///   returned
+  /// @param droppedWill whether an earlier will was pending, and was dropped because the client
+  ///   reconnected
   record Claimed(
       long epoch,
       boolean sessionPresent,
@@ -39,7 +39,7 @@ public sealed interface Outcome {
       BitSet receivedIds,
       boolean droppedWill)
       implements Outcome {
-    /// As in release 5b12257.
+    /// The constructor of release 5b12257, kept for compatibility.
     public Claimed(
         long epoch,
         boolean sessionPresent,
@@ -61,25 +61,25 @@ public sealed interface Outcome {
     }
   }
 
-  /// @param reasons for each subscription the granted QoS or an error
-  /// @param existed whether the session already had this subscription
+  /// @param reasons the granted QoS or an error code for each subscription
+  /// @param existed for each subscription, whether the session already had it
   record Subscribed(List<ReasonCode> reasons, List<Boolean> existed) implements Outcome {}
 
-  /// @param existed one for each filter
+  /// @param existed for each filter, whether the subscription existed
   record Unsubscribed(List<Boolean> existed) implements Outcome {}
 
-  /// @param matched the number of sessions that have it in their queues
-  /// @param duplicate whether the message was stored before, because the client sent it again with
-  ///   QoS 2
-  /// @param groups shared groups that have it in their queues. For the others, the loop of the
-  ///   publisher chooses a member
+  /// @param matched the number of sessions that have the message in their queues
+  /// @param duplicate whether the message was already stored, because the client resent it with QoS
+  ///   2
+  /// @param groups the shared groups that have the message in their queues. For other groups, the
+  ///   publisher's loop chooses a member
   record Appended(int matched, boolean duplicate, List<SubscriptionFilter> groups)
       implements Outcome {
     static final Appended DUPLICATE = new Appended(0, true, List.of());
   }
 
-  /// @param sequences for each entry its new sequence in the queue of the member, or [#NO_MEMBER],
-  ///   or [#NO_ENTRY]
+  /// @param sequences for each entry, its new sequence in the member's queue, or [#NO_MEMBER] or
+  ///   [#NO_ENTRY]
   record SharedAssigned(List<Long> sequences) implements Outcome {}
 
   /// The member has disconnected or unsubscribed.
@@ -88,13 +88,14 @@ public sealed interface Outcome {
   /// The entry is no longer in the shared queue. In a cluster, another node may have been faster.
   long NO_ENTRY = -2;
 
-  /// @param existed one for each entry
+  /// @param existed for each entry, whether it was still in the queue
   record SharedRemoved(List<Boolean> existed) implements Outcome {}
 
-  /// @param direct retained messages with QoS 0
-  /// @param next the value of `after` for the next page; null: there are no more
-  /// @param firstSequence of the entries that the other messages have in the session's queue
-  /// @param endSequence one past the last of these entries
+  /// @param direct the retained messages with QoS 0, which are not queued
+  /// @param next the value of `after` for the next page, or null if this is the last page
+  /// @param firstSequence the sequence of the first entry that was added to the session's queue for
+  ///   the other messages
+  /// @param endSequence one past the sequence of the last added entry
   /// @param omitsDirect whether `direct` was emptied to save memory, so that the caller must read
   ///   those messages itself
   record RetainedQueued(
@@ -109,7 +110,7 @@ public sealed interface Outcome {
       this(direct, next, firstSequence, endSequence, false);
     }
 
-    /// As in release 1.1.0.
+    /// The constructor of release 1.1.0, kept for compatibility.
     public RetainedQueued(List<Message> direct, @Nullable String next) {
       this(direct, next, 0, 0);
     }
@@ -119,13 +120,14 @@ public sealed interface Outcome {
     }
   }
 
-  /// @param messages how many were waiting in the queue
+  /// @param messages the number of messages that were waiting in the queue
   record QueueDropped(int messages) implements Outcome {}
 
   /// @param next where the replay continues
   record ReplayAdvanced(ReplayPosition next) implements Outcome {}
 
-  /// @param repeated whether the log had this entry before. Its commands must then be ignored
+  /// @param repeated whether this log entry is a duplicate of an earlier one. If so, its commands
+  ///   must be ignored
   record Begun(boolean repeated) implements Outcome {}
 
   /// Whether the packet ID, entry, user or document of the command existed.

@@ -6,11 +6,12 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How the subscriptions of one session take a message that is only for it.
+/// The result of matching a message that is addressed to a single session against that session's
+/// subscriptions.
 ///
-/// @param ids their subscription identifiers
+/// @param ids the identifiers of the matching subscriptions
 public record OwnMatch(int qos, int[] ids) {
-  /// @return null if none matches. Shared ones and replays do not count
+  /// @return null if no subscription matches. Shared subscriptions and replays are ignored
   public static @Nullable OwnMatch of(Collection<StoredSubscription> all, Message message) {
     List<StoredSubscription> found =
         all.stream()

@@ -16,7 +16,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Folders and files that only their owner may read, where the system knows owners.
+/// Creates folders and files that only their owner may read, on file systems with POSIX
+/// permissions.
 public final class PrivateFiles {
   private static final Set<PosixFilePermission> FOLDER =
       PosixFilePermissions.fromString("rwx------");
@@ -24,7 +25,8 @@ public final class PrivateFiles {
 
   private PrivateFiles() {}
 
-  /// Makes a folder if it is not there; what is missing above it is made as any folder is.
+  /// Creates a private folder if it does not exist. Missing parent folders are created with the
+  /// default permissions.
   public static void createFolder(Path folder) throws IOException {
     Path parent = folder.toAbsolutePath().getParent();
     if (parent != null) {
@@ -42,13 +44,13 @@ public final class PrivateFiles {
     }
   }
 
-  /// Opens a file as [FileChannel#open] does; one that it makes is private.
+  /// Opens a file like [FileChannel#open]. If this creates the file, the file is private.
   public static FileChannel open(Path file, OpenOption... options) throws IOException {
     return FileChannel.open(file, Set.of(options), attributes(file, FILE));
   }
 
-  /// Writes a small file whole: whatever happens, it has this text or what was there before. While
-  /// it is written, a file whose name ends in `.new` lies beside it.
+  /// Writes a small file atomically: even after a crash, the file has either the new or the old
+  /// content. The text is first written to a file in the same folder whose name ends in `.new`.
   public static void write(Path file, String text) throws IOException {
     Path unfinished = file.resolveSibling(file.getFileName() + ".new");
     try (FileChannel out =
@@ -64,11 +66,11 @@ public final class PrivateFiles {
     sync(file.resolveSibling("."));
   }
 
-  /// Syncs a file, or the names in a folder. A power cut may remove a new file whose folder was not
-  /// synced, even if its contents are on disk.
+  /// Syncs a file, or the directory entries of a folder. A power cut may remove a new file whose
+  /// folder was not synced, even if its contents are on disk.
   ///
-  /// On Windows, Java cannot open a folder, so the names are left to the journal of the file
-  /// system.
+  /// On Windows, Java cannot open a folder, so directory entries are left to the file system's
+  /// journal.
   public static void sync(Path path) throws IOException {
     boolean isPosix = isPosix(path);
     if (!isPosix && Files.isDirectory(path)) {
@@ -87,7 +89,7 @@ public final class PrivateFiles {
     }
   }
 
-  /// Syncs the files in a folder, and their names.
+  /// Syncs the files in a folder, and then the folder itself.
   public static void syncAll(Path folder) throws IOException {
     try (Stream<Path> files = Files.list(folder)) {
       for (Path file : files.toList()) {
@@ -108,10 +110,10 @@ public final class PrivateFiles {
         : new FileAttribute<?>[0];
   }
 
-  /// Takes the rights of everybody else from a folder that everybody may look into. One that is
-  /// closed to others and open to a group was made so on purpose, and stays.
+  /// Makes a folder private if all users have access to it. A folder that only its owner and group
+  /// can access is assumed to be set up that way on purpose, and is left unchanged.
   ///
-  /// @return whether something was changed
+  /// @return whether the permissions were changed
   static boolean close(Path folder) throws IOException {
     if (!isPosix(folder)) {
       return false;

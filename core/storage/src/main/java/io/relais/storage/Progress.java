@@ -20,7 +20,8 @@ final class Progress {
     format = clusterFormat;
   }
 
-  /// Nodes of earlier formats publish every will, and all nodes must do the same.
+  /// Whether late wills are dropped. Nodes that use an earlier cluster format publish every will,
+  /// and all nodes must behave the same.
   boolean dropsLateWills() {
     return format >= ClusterFormats.FOURTH;
   }

@@ -12,13 +12,13 @@ import java.time.Duration;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Converts between our messages and those of the published API.
+/// Converts between internal messages and the messages of the public API (`io.relais.spi`).
 public final class PublishedMessages {
   private static final int PROPERTY_BYTES_MAX = 65_535;
 
   private PublishedMessages() {}
 
-  /// @param nowMillis log time
+  /// @param nowMillis the current log time
   public static io.relais.spi.Message toSpi(Message message, long nowMillis) {
     Properties properties = PacketDecoder.trustedProperties(message.properties());
     return io.relais.spi.Message.of(message.topic(), message.payload())
@@ -40,9 +40,10 @@ public final class PublishedMessages {
                 .toList());
   }
 
-  /// @param original the message that it was made of, which gives its publisher, and its expiry if
-  ///   it has none; null: none
-  /// @throws IllegalArgumentException if MQTT cannot carry it, or its payload is too large
+  /// @param original the message from which `message` was derived, or null. It supplies the
+  ///   publisher, and the expiry if `message` has none
+  /// @throws IllegalArgumentException if the message is not valid in MQTT, or its payload is too
+  ///   large
   public static Message fromSpi(
       io.relais.spi.Message message,
       @Nullable Message original,
@@ -119,7 +120,8 @@ public final class PublishedMessages {
     }
   }
 
-  /// With its length and the ID of its property.
+  /// Returns the encoded size of a string property, including the length prefix and the property
+  /// ID.
   private static long textBytes(String text) {
     if (text.indexOf('\0') >= 0) {
       throw new IllegalArgumentException("A property contains a null character (U+0000)");

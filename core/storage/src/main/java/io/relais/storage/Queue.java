@@ -7,11 +7,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The part of a queue that is in memory: where it begins and ends, and how much it contains. The
-/// entries are in the tables. While a client reads the queue, it also remembers details of the
-/// first entries, because they will soon be acknowledged and deleted.
+/// The in-memory part of a queue: where it begins and ends, and how much it contains. The entries
+/// are in the tables. While a client reads the queue, this object also caches details of the first
+/// entries, because they will soon be acknowledged and deleted.
 ///
-/// Owner: the applier. Limits: [#NEAR_MAX] entries near the head.
+/// Owner: the applier. Limits: [#NEAR_MAX] cached entries near the head.
 public final class Queue {
   static final long UNKNOWN = -1;
 
@@ -27,27 +27,28 @@ public final class Queue {
   private long bytes;
   private @Nullable MountUsage tenant;
   private boolean isOfOfflineSession;
-  private @Nullable TreeMap<Long, Long> holes; // removed behind the head: first, and behind last
+  // ranges removed after the head: start to exclusive end
+  private @Nullable TreeMap<Long, Long> holes;
   private @Nullable Set<Long> released;
-  private @Nullable Map<Long, Integer> otherPacketIds; // by sequence
+  private @Nullable Map<Long, Integer> otherPacketIds; // keyed by sequence
 
-  boolean changed; // since the batch began
+  boolean changed; // whether the queue changed in the current batch
 
   // Entries from `writtenHead` to `writtenNext` are in the tables. The others are still in the
   // batch.
   long writtenHead;
   long writtenNext;
 
-  // For the entries from `nearFrom` to `nearTo`: their sizes (0: unknown or deleted), and the IDs
-  // of their pooled messages.
+  // Cache for the entries from `nearFrom` to `nearTo`: their sizes (0 if unknown or deleted), and
+  // the IDs of their pooled messages.
   private int[] nearBytes = NO_BYTES;
   private long[] nearPooled = NO_IDS;
   private long nearFrom;
   private long nearTo;
   private boolean isRead;
 
-  /// Where the next entry is dropped if the queue is full. [#UNKNOWN] if something else was deleted
-  /// since the last one, or the window has changed.
+  /// The sequence at which to look for the next entry to drop when the queue is full. [#UNKNOWN] if
+  /// another entry has been deleted since the last drop, or the window has changed.
   long dropsFrom = UNKNOWN;
 
   boolean gone;
@@ -101,7 +102,7 @@ public final class Queue {
     }
   }
 
-  /// @param pooledId the ID in the [MessagePool]; 0: the message is in the entry
+  /// @param pooledId the ID in the [MessagePool], or 0 if the message is stored in the entry
   void added(int entryBytes, long pooledId) {
     noteNear(next, entryBytes, pooledId);
     next++;
@@ -109,7 +110,8 @@ public final class Queue {
     addBytes(entryBytes);
   }
 
-  /// An entry was added before the first one. There may be unused sequences between them.
+  /// Records that an entry was added before the head. There may be unused sequences between the new
+  /// entry and the old head.
   void addedFirst(long sequence, int entryBytes) {
     if (sequence + 1 < head) {
       TreeMap<Long, Long> all = holes;
@@ -125,7 +127,7 @@ public final class Queue {
     dropsFrom = UNKNOWN;
   }
 
-  /// The tables have no entries below this sequence.
+  /// Advances the head, once it is known that the tables have no entries below `sequence`.
   void startsAt(long sequence) {
     head = Math.max(head, sequence);
   }
@@ -142,7 +144,7 @@ public final class Queue {
     return hole != null && hole.getValue() > sequence;
   }
 
-  /// The first possible sequence of an entry, starting at this one.
+  /// Returns the lowest sequence at or after `sequence` that is not known to be removed.
   long firstFrom(long sequence) {
     long from = Math.max(sequence, head);
     if (holes != null) {
@@ -237,12 +239,13 @@ public final class Queue {
     nearPooled = morePooled;
   }
 
-  /// The size of an entry near the head; 0: unknown.
+  /// Returns the cached size of an entry near the head, or 0 if it is unknown.
   int nearBytes(long sequence) {
     return sequence >= nearFrom && sequence < nearTo ? nearBytes[slot(sequence)] : 0;
   }
 
-  /// The pooled message of an entry with known [#nearBytes].
+  /// Returns the cached ID of an entry's pooled message. Valid only if [#nearBytes] is known for
+  /// the entry.
   long nearPooled(long sequence) {
     return nearPooled[slot(sequence)];
   }
@@ -275,7 +278,8 @@ public final class Queue {
     otherPacketIds.put(sequence, packetId);
   }
 
-  /// @return 0 if the entry has the usual one
+  /// @return the packet ID that was assigned by [#renumber], or 0 if the entry has its default
+  ///   packet ID
   int otherPacketId(long sequence) {
     return otherPacketIds == null ? 0 : otherPacketIds.getOrDefault(sequence, 0);
   }
@@ -291,7 +295,9 @@ public final class Queue {
     }
   }
 
-  /// @param next null: its bytes count for no tenant
+  /// Moves the queue's bytes to a tenant's usage.
+  ///
+  /// @param next the tenant's usage, or null if the bytes count towards no tenant
   void countFor(@Nullable MountUsage next, boolean isOffline) {
     if (tenant != next || isOfOfflineSession != isOffline) {
       long all = bytes;

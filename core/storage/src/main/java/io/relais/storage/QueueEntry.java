@@ -4,12 +4,13 @@ import java.util.Arrays;
 
 /// A message in the queue of a session or a shared group. Immutable: do not change its arrays.
 ///
-/// @param sequence its position in the queue
-/// @param qos the lower one of the published and the granted QoS; 0 only with [#NOT_QUEUED]
+/// @param sequence the entry's position in the queue
+/// @param qos the lower of the published and the granted QoS; 0 only with [#NOT_QUEUED]
 /// @param retain the RETAIN flag for the client
-/// @param subscriptionIds the identifiers of the matching subscriptions, may be empty
-/// @param released whether the client has sent PUBREC, so that it only gets PUBREL
-/// @param otherPacketId see [Command.Renumber]; 0: the packet ID follows from the sequence
+/// @param subscriptionIds the identifiers of the matching subscriptions; may be empty
+/// @param released whether the client has sent PUBREC, so that it is only sent PUBREL from now on
+/// @param otherPacketId the packet ID assigned by [Command.Renumber], or 0 if the packet ID is
+///   derived from the sequence
 public record QueueEntry(
     long sequence,
     Message message,
@@ -19,7 +20,7 @@ public record QueueEntry(
     boolean released,
     int otherPacketId) {
 
-  /// With the usual packet ID.
+  /// Creates an entry whose packet ID is derived from its sequence.
   public QueueEntry(
       long sequence,
       Message message,
@@ -43,7 +44,7 @@ public record QueueEntry(
     return all;
   }
 
-  /// Returns an array with only the first identifiers.
+  /// Returns an array with only the first `count` identifiers.
   public static int[] firstIds(int[] ids, int count) {
     return count == ids.length ? ids : Arrays.copyOf(ids, count);
   }

@@ -16,15 +16,16 @@ import org.jspecify.annotations.Nullable;
 /// After a queue has ended, [#sweep] deletes its entries a few at a time. Until then, they are
 /// called garbage.
 ///
-/// Owner: the applier. Limits: the caller must check them.
+/// Owner: the applier. Limits: none are enforced here, so the caller must check the queue limits.
 public final class Queues {
   private final Batch batch;
   private final MessagePool pool;
   private final List<Queue> changed = new ArrayList<>();
-  private final TreeSet<Long> garbage = new TreeSet<>(); // ids of queues
+  // IDs of ended queues that still have entries
+  private final TreeSet<Long> garbage = new TreeSet<>();
   private long count;
   private long sweptQueue; // the queue that was swept last
-  private long sweptBelow; // nothing of it is left below this sequence
+  private long sweptBelow; // `sweptQueue` has no entries below this sequence
 
   Queues(Batch batch, MessagePool pool) {
     this.batch = batch;
@@ -66,7 +67,7 @@ public final class Queues {
     return queues;
   }
 
-  /// The number of entries, without garbage.
+  /// The number of entries, excluding garbage.
   long count() {
     return count;
   }
@@ -80,7 +81,7 @@ public final class Queues {
 
   /// Adds an entry at the end or at the front.
   ///
-  /// @param pooledId the ID in the [MessagePool]; 0: the message is stored in the entry
+  /// @param pooledId the ID in the [MessagePool], or 0 if the message is stored in the entry
   void add(Queue queue, QueueEntry entry, long pooledId) {
     insert(queue, entry, pooledId);
     count++;
@@ -131,7 +132,7 @@ public final class Queues {
     } else {
       byte[] stored = get(queue, sequence);
       if (stored == null) {
-        return false; // removed before the last start
+        return false; // removed before the last restart
       }
       Records.EntryHead head = Records.readEntryHead(new ByteReader(stored));
       messageBytes = head.messageBytes();
@@ -166,13 +167,13 @@ public final class Queues {
     return batch.get();
   }
 
-  /// @return -1 if the entry is not there
+  /// @return the entry's QoS, or -1 if the entry does not exist
   int qos(Queue queue, long sequence) {
     byte[] stored = queue.isGone(sequence) ? null : get(queue, sequence);
     return stored == null ? -1 : Records.readEntryHead(new ByteReader(stored)).qos();
   }
 
-  /// An entry on its way from one queue to another.
+  /// An entry that is being moved from one queue to another.
   record Taken(QueueEntry entry, long pooledId) {}
 
   /// Takes an entry out of its queue. The caller must [#put] it into another one.
@@ -193,7 +194,7 @@ public final class Queues {
 
   /// Adds an entry that was taken out of another queue.
   ///
-  /// @param entry contains the message of the old one
+  /// @param entry the new entry, which contains the same message as `taken`
   void put(Queue queue, QueueEntry entry, Taken taken) {
     insert(queue, entry, taken.pooledId);
   }
@@ -226,8 +227,8 @@ public final class Queues {
     return true;
   }
 
-  /// Reads a page of entries. It does not see those of the current batch, unless [Batch#see] was
-  /// called.
+  /// Reads a page of entries. Entries added in the current batch are not visible, unless
+  /// [Batch#see] was called.
   List<QueueEntry> read(Queue queue, long from, int entriesMax, long bytesMax) {
     List<QueueEntry> page = new ArrayList<>(Math.min(entriesMax, queue.count()));
     long first = queue.firstFrom(from);
@@ -238,7 +239,7 @@ public final class Queues {
     try (Cursor cursor = entries(queue, first, queue.next())) {
       while (cursor.isValid() && page.size() < entriesMax && size < bytesMax) {
         long sequence = sequence(cursor.key());
-        if (queue.isGone(sequence)) { // step over all that were removed
+        if (queue.isGone(sequence)) { // skip the whole range of removed entries
           cursor.seek(entryKey(queue, queue.firstFrom(sequence)));
           continue;
         }
@@ -253,8 +254,8 @@ public final class Queues {
     return page;
   }
 
-  /// The sequence of the first entry. After a restart, [Queue#head] may be lower, because the
-  /// tables do not contain which entries after it were deleted.
+  /// Returns the sequence of the first entry. After a restart, [Queue#head] may be lower, because
+  /// the stored queue record does not say which entries after the head were deleted.
   long first(Queue queue) {
     if (queue.count() == 0 || queue.head() < queue.writtenHead) {
       return queue.head();
@@ -291,15 +292,15 @@ public final class Queues {
         }
       }
     }
-    long sequence = queue.firstFrom(queue.writtenNext); // those of this batch
+    long sequence = queue.firstFrom(queue.writtenNext); // continue with the entries of this batch
     while (sequence < queue.next() && ++ahead <= window) {
       sequence = queue.firstFrom(sequence + 1);
     }
     return sequence;
   }
 
-  /// Entries below this sequence may have been sent. While a client is connected, these are all
-  /// that fit into its window.
+  /// Returns the sequence below which entries may have been sent. While the client is connected,
+  /// this covers all entries that fit into its window.
   long sentBelow(StoredSession session) {
     return session.owner == null
         ? session.sentBelow
@@ -309,15 +310,15 @@ public final class Queues {
   /// Removes the oldest entry that is not in flight.
   ///
   /// @param window how many entries at the head may be in flight
-  /// @param from no entry below this sequence is removed
-  /// @return null if there is none
+  /// @param from the lowest sequence that may be removed
+  /// @return the removed entry, or null if no entry can be removed
   @Nullable QueueEntry dropOldest(Queue queue, int window, long from) {
     if (queue.count() <= window) {
       return null;
     }
     if (queue.dropsFrom == Queue.UNKNOWN) {
       if (queue.head() < queue.writtenHead) {
-        batch.see(); // the oldest came to the front in this batch
+        batch.see(); // the oldest entry was added at the front in this batch
       }
       queue.dropsFrom = Math.max(from, endOfWindow(queue, window));
     }
@@ -336,7 +337,7 @@ public final class Queues {
     if (stored != null) {
       return decode(queue, sequence, stored);
     }
-    batch.see(); // it was removed before the last start, and the next one may be in this batch
+    batch.see(); // the entry was removed before the last restart, and the next may be in this batch
     List<QueueEntry> next = read(queue, sequence, 1, Long.MAX_VALUE);
     return next.isEmpty() ? null : next.getFirst();
   }

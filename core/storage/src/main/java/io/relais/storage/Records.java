@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and writes the values of the state. Changes of the values change the format on disk, see
-/// docs/internals/store-format.md.
+/// Encodes and decodes the values of the state's records. Any change to the encoding changes the
+/// on-disk format; see docs/internals/store-format.md.
 public final class Records {
   private static final int OWED = 64;
 
@@ -92,20 +92,20 @@ public final class Records {
     return new Users.Kept(passwordHash, groups);
   }
 
-  // ---- entries of queues
+  // ---- queue entries
 
   private static final int QOS = 3;
   private static final int RETAIN = 4;
   private static final int IDS = 8;
   private static final int IN_PLACE = 16; // the message is in the entry
 
-  /// The part of an entry before its message.
+  /// The part of an entry that precedes its message.
   ///
   /// @param messageBytes see [Message#bytes]
-  /// @param pooledId the ID in the [MessagePool]; 0: the message follows
+  /// @param pooledId the ID in the [MessagePool], or 0 if the message follows inline
   public record EntryHead(int qos, boolean retain, int messageBytes, long pooledId, int[] ids) {}
 
-  /// @param message null: it is in the pool
+  /// @param message the message to store inline, or null if it is in the pool
   public static void writeEntry(ByteWriter to, EntryHead head, @Nullable Message message) {
     int[] ids = head.ids();
     to.u1(
@@ -135,7 +135,7 @@ public final class Records {
     int[] ids = QueueEntry.NO_IDS;
     if ((flags & IDS) != 0) {
       int count = from.variableInt();
-      if (count > from.left()) { // checked before the array is made
+      if (count > from.left()) { // check before allocating the array
         throw new StoreException(
             "An entry has %d subscription identifiers in %d bytes".formatted(count, from.left()));
       }
@@ -151,10 +151,11 @@ public final class Records {
 
   private static final int HERE = 1; // the message is in the record
 
-  /// The part of a retained message's record before the message.
+  /// The part of a retained message's record that precedes the message.
   ///
-  /// @param expiryNumber the number of its expiry in the [Schedule]; 0: it does not expire
-  /// @param pooledId the ID in the [MessagePool]; 0: the message follows
+  /// @param expiryNumber the number of the expiry event in the [Schedule], or 0 if the message does
+  ///   not expire
+  /// @param pooledId the ID in the [MessagePool], or 0 if the message follows inline
   public record RetainedHead(
       long storedAtMillis,
       int messageBytes,
@@ -162,7 +163,7 @@ public final class Records {
       long expiryNumber,
       long pooledId) {}
 
-  /// @param pooledId the ID in the [MessagePool]; 0: the message is in the record
+  /// @param pooledId the ID in the [MessagePool], or 0 to store the message in the record
   public static void writeRetained(
       ByteWriter to, Message message, long storedAtMillis, long expiryNumber, long pooledId) {
     to.u1(pooledId == 0 ? HERE : 0)

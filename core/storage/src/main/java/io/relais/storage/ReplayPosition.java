@@ -5,20 +5,20 @@ import io.relais.storage.table.StoreException;
 /// Where a `$replay` subscription continues.
 ///
 /// @param stream the ID of the stream
-/// @param offset of the next message
+/// @param offset the offset of the next message
 /// @param sinceMillis if a message before the offset arrived at this time or later, the replay
-///   begins there instead; 0: the offset is exact
+///   begins at that message instead. 0 means that the offset is exact
 public record ReplayPosition(long stream, long offset, long sinceMillis) {
   public ReplayPosition at(long exactOffset) {
     return new ReplayPosition(stream, exactOffset, 0);
   }
 
-  /// The form in the record of a subscription.
+  /// Returns the string form that is stored in the subscription's record.
   String text() {
     return stream + " " + offset + " " + sinceMillis;
   }
 
-  /// @throws StoreException if this is not the text of a position
+  /// @throws StoreException if `text` is not a valid position
   public static ReplayPosition parse(String text) {
     String[] parts = text.split(" ", -1);
     String problem = "The position of a replay is '" + text + "'; it must be three numbers";

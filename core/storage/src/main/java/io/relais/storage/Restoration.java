@@ -16,15 +16,15 @@ final class Restoration {
   private final Tables tables;
   private final Consumer<String> progress;
 
-  /// @param progress is told now and then how many records were read
+  /// @param progress receives periodic reports of how many records have been read
   Restoration(Tables tables, Consumer<String> progress) {
     this.tables = tables;
     this.progress = progress;
   }
 
-  /// Passes each record of a table on, in the order of the keys.
+  /// Passes each record of a table to `record`, in key order.
   ///
-  /// @param label the records are, for the progress
+  /// @param label the name of the records in progress reports
   void each(char table, String label, BiConsumer<byte[], byte[]> record) {
     int count = 0;
     try (Cursor cursor = tables.cursor(Keys.first(table), Keys.behind(table))) {
@@ -37,7 +37,7 @@ final class Restoration {
     }
   }
 
-  /// The text that a key consists of.
+  /// Decodes a key that consists of the table prefix and a single string.
   static String text(byte[] key) {
     return new String(key, 1, key.length - 1, UTF_8);
   }

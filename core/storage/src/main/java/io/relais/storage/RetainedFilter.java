@@ -8,12 +8,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A topic filter that is compared with the keys of retained messages. The keys are sorted by
-/// topic, so a comparison can tell where the next topic that may match begins, and a search skips
-/// to it.
+/// topic, so a failed comparison also yields the next key that may match, and a search can skip to
+/// that key.
 ///
-/// @param levels of the filter
+/// @param levels the topic levels of the filter
 record RetainedFilter(byte[][] levels) {
-  /// The answer of [#match] when no key from here on matches.
+  /// The result of [#match] when neither the given key nor any later key matches.
   static final byte[] END = {};
 
   private static final byte[] PLUS = {'+'};
@@ -36,7 +36,7 @@ record RetainedFilter(byte[][] levels) {
     return Arrays.equals(levels[level], PLUS) || Arrays.equals(levels[level], HASH);
   }
 
-  /// The first key behind all keys that may match.
+  /// Returns the exclusive upper bound of the keys that may match.
   byte[] behind() {
     byte[] first = first();
     return first.length == 1 ? Keys.behind(Keys.RETAINED) : behind(first, first.length);
@@ -57,7 +57,7 @@ record RetainedFilter(byte[][] levels) {
       System.arraycopy(levels[i], 0, key, at, levels[i].length);
       at += levels[i].length + 1;
     }
-    // Without the separator at the end, since a topic of just these levels may match too.
+    // Omit the trailing separator, because a topic with exactly these levels may also match.
     return fixed == 0 ? key : Arrays.copyOf(key, length - 1);
   }
 
@@ -67,7 +67,7 @@ record RetainedFilter(byte[][] levels) {
       return new byte[] {key[0], '$' + 1};
     }
     int start = 1;
-    int plusEnd = -1; // where the last level ends that a '+' matched
+    int plusEnd = -1; // end of the last level that a '+' matched
     for (int level = 0; ; level++) {
       if (Arrays.equals(levels[level], HASH)) {
         return null;
@@ -81,7 +81,7 @@ record RetainedFilter(byte[][] levels) {
         plusEnd = end;
       } else {
         int order = Arrays.compareUnsigned(key, start, end, levels[level], 0, levels[level].length);
-        if (order < 0) { // the wanted level comes later under the same parent
+        if (order < 0) { // the filter's level sorts later under the same parent
           return join(key, start, levels[level]);
         }
         if (order > 0) {
@@ -92,7 +92,7 @@ record RetainedFilter(byte[][] levels) {
       if (lastOfFilter && lastOfKey) {
         return null;
       }
-      if (lastOfFilter) { // what is deeper does not match
+      if (lastOfFilter) { // deeper topics do not match
         return behind(key, end);
       }
       if (lastOfKey) {
@@ -100,7 +100,7 @@ record RetainedFilter(byte[][] levels) {
           return null; // `a/#` matches `a` too
         }
         byte[] below = Arrays.copyOf(key, key.length + 1);
-        return below; // the first key below this one
+        return below; // the first key of this topic's subtopics
       }
       start = end + 1;
     }
@@ -112,7 +112,8 @@ record RetainedFilter(byte[][] levels) {
     return joined;
   }
 
-  /// The first key that is neither the beginning of this one nor below it.
+  /// Returns the first key after the topic in the first `length` bytes of `key` and all its
+  /// subtopics.
   private static byte[] behind(byte[] key, int length) {
     byte[] behind = Arrays.copyOf(key, length + 1);
     behind[length] = 1;

@@ -15,22 +15,23 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The retained messages, one for each topic. They are in the tables, sorted by topic. So neither
-/// the startup time nor the memory depends on their number. A search with wildcards skips topics
-/// that cannot match.
+/// The retained messages, one for each topic. They are stored in the tables, sorted by topic, so
+/// neither startup time nor memory use depends on their number. A search with wildcards skips
+/// topics that cannot match.
 ///
-/// Owner: the applier. Limits: [#KNOWN_BYTES_MAX] for the details of recent topics in memory. A
-/// page of a search ends after [#STEPS_MAX] topics or [#PAGE_BYTES_MAX].
+/// Owner: the applier. Limits: [#CACHE_BYTES_MAX] for the cached details of recent topics. A page
+/// of search results ends after [#STEPS_MAX] topics or [#PAGE_BYTES_MAX].
 public final class RetainedMessages {
   private static final long KNOWN_BYTES_MAX = 8 << 20;
-  private static final int KNOWN_OVERHEAD_BYTES = 100; // besides the topic
+  private static final int KNOWN_OVERHEAD_BYTES = 100; // per cache entry, excluding the topic
   private static final int STEPS_MAX = 20_000;
   private static final long PAGE_BYTES_MAX = 8 << 20;
 
-  /// For a page of several filters. A subscriber may have to read it again, so it is smaller.
+  /// The size limit of a page that covers several filters. It is smaller than [#PAGE_BYTES_MAX]
+  /// because a subscriber may have to read the page again.
   private static final long SHARED_PAGE_BYTES_MAX = 1 << 20;
 
-  /// What a page still has room for.
+  /// The remaining capacity of a page.
   private static final class Room {
     int messages;
     long bytes;
@@ -48,17 +49,18 @@ public final class RetainedMessages {
 
   /// The details of a retained message.
   ///
-  /// @param expiryNumber the number of its expiry in the [Schedule]; 0: it does not expire
-  /// @param pooledId the ID in the [MessagePool]; 0: the message is in the record
+  /// @param expiryNumber the number of the expiry event in the [Schedule], or 0 if the message does
+  ///   not expire
+  /// @param pooledId the ID in the [MessagePool], or 0 if the message is stored in the record
   record Held(int bytes, long expiresAtMillis, long expiryNumber, long pooledId) {}
 
-  /// A page of a search.
+  /// A page of search results.
   ///
-  /// @param next the value of `after` for the next page; null: there are no more
+  /// @param next the value of `after` for the next page, or null if this is the last page
   record Page(List<Found> messages, @Nullable String next) {}
 
   /// @param expiryNumber see [Held]
-  /// @param pooledId the ID in the [MessagePool]; 0: the message is in the record
+  /// @param pooledId the ID in the [MessagePool], or 0 if the message is stored in the record
   record Found(Message message, long expiryNumber, long pooledId, long storedAtMillis) {}
 
   private final Batch batch;
@@ -67,7 +69,7 @@ public final class RetainedMessages {
   private final MessagePool pool;
   private final Schedule schedule;
   private final Map<String, Held> known =
-      new LinkedHashMap<>(); // what this batch changed, and more
+      new LinkedHashMap<>(); // recent topics, including all that this batch changed
   private long knownBytes;
   private int count;
   private long bytes;
@@ -94,14 +96,14 @@ public final class RetainedMessages {
     return bytes;
   }
 
-  /// The approximate size of [#known].
+  /// The approximate size of [#cache].
   long knownBytes() {
     return knownBytes;
   }
 
   private static final Held NOTHING = new Held(0, 0, 0, -1);
 
-  /// @return the details of the message; null if there is none
+  /// @return the details of the topic's retained message, or null if there is none
   @Nullable Held held(String topic, byte[] topicBytes) {
     Held held = known.get(topic);
     if (held == null) {
@@ -131,16 +133,16 @@ public final class RetainedMessages {
 
   /// Whether there is room for a retained message.
   ///
-  /// @param before the current one
+  /// @param before the topic's current retained message, or null if there is none
   boolean hasRoomFor(Message message, @Nullable Held before) {
     return (before != null || count < usage.limits().retainedMessages())
         && usage.hasRoomFor(message);
   }
 
-  /// Stores the retained message of a topic. If the payload is empty, it only deletes the old one.
+  /// Stores the retained message of a topic. If the payload is empty, only deletes the old message.
   ///
-  /// @param pooledId the ID in the [MessagePool]; 0: store the message in the record
-  /// @param before the current one
+  /// @param pooledId the ID in the [MessagePool], or 0 to store the message in the record
+  /// @param before the topic's current retained message, or null if there is none
   void put(Message message, long pooledId, @Nullable Held before) {
     if (before != null) {
       pool.release(before.pooledId, before.bytes);
@@ -230,7 +232,8 @@ public final class RetainedMessages {
     }
   }
 
-  /// Forgets the details of the oldest topics. Call it after the batch has been written.
+  /// Evicts the oldest topics until the cache is within its limit. Call this after the batch has
+  /// been written.
   void trim() {
     Iterator<String> oldest = known.keySet().iterator();
     while (knownBytes > KNOWN_BYTES_MAX) {
@@ -239,10 +242,10 @@ public final class RetainedMessages {
     }
   }
 
-  /// Finds messages whose topics match a filter, in the order of the topics. It does not see
-  /// changes of the current batch, unless [Batch#see] was called.
+  /// Finds messages whose topics match a filter, in topic order. Changes in the current batch are
+  /// not visible, unless [Batch#see] was called.
   ///
-  /// @param after the last topic of the previous page; null: start with the first
+  /// @param after the last topic of the previous page, or null for the first page
   Page match(String filter, @Nullable String after, int limit) {
     return match(filter, after, new Room(limit, PAGE_BYTES_MAX));
   }
@@ -254,9 +257,9 @@ public final class RetainedMessages {
         after == null
             ? keyFilter.first()
             : Keys.retained(batch.key, after.getBytes(UTF_8)).u1(0).copy();
-    // With a 0 at the end, this finds the first subtopic, or else the next topic.
-    // The cursor ends after the last key that can match, because there may be many deleted keys
-    // after it.
+    // With a 0 byte appended to `after`, the cursor starts at the first subtopic, or else at the
+    // next topic. The cursor ends after the last key that can match, because many deleted keys may
+    // follow.
     try (Cursor cursor = batch.cursor(from, keyFilter.behind())) {
       while (cursor.isValid()) {
         byte[] key = cursor.key();
@@ -293,7 +296,7 @@ public final class RetainedMessages {
 
   /// See [State#readRetained(List, int)].
   List<State.RetainedPage> read(List<RetainedQuery> queries, int limit) {
-    if (count == 0) { // a cursor for each filter would cost more than the subscriptions
+    if (count == 0) { // opening a cursor per filter would cost more than subscribing itself
       return Collections.nCopies(queries.size(), State.RetainedPage.EMPTY);
     }
     var room = new Room(limit, SHARED_PAGE_BYTES_MAX);
@@ -317,7 +320,7 @@ public final class RetainedMessages {
     return new State.RetainedPage(messages, storedAtMillis, page.next);
   }
 
-  /// @param key of a record of [Keys#RETAINED]
+  /// @param key the key of a [Keys#RETAINED] record
   public static String topic(byte[] key) {
     byte[] topic = Arrays.copyOfRange(key, 1, key.length);
     for (int i = 0; i < topic.length; i++) {

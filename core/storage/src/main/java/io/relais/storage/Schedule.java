@@ -6,14 +6,14 @@ import io.relais.storage.table.Cursor;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Everything that happens at a certain log time, sorted by time. It is in the tables. Only the
-/// time of the next event is in memory.
+/// The events that are due at a certain log time, sorted by time. The events are stored in the
+/// tables, and only the time of the next event is kept in memory.
 ///
 /// Owner: the applier.
 final class Schedule {
   private final Batch batch;
-  private long firstMillis = Long.MAX_VALUE; // nothing is due before
-  private long lowest = Long.MAX_VALUE; // no record is below
+  private long firstMillis = Long.MAX_VALUE; // no event is due before this time
+  private long lowest = Long.MAX_VALUE; // no stored record has an earlier time
 
   Schedule(Batch batch) {
     this.batch = batch;
@@ -33,8 +33,8 @@ final class Schedule {
     return firstMillis;
   }
 
-  /// Must be called if not everything from [#due] was done. The next call of [#due] then returns
-  /// the rest again.
+  /// Must be called if some of the events returned by [#due] were not processed. The next call of
+  /// [#due] then returns them again.
   void postpone() {
     firstMillis = Math.min(firstMillis, lowest);
   }
@@ -52,8 +52,8 @@ final class Schedule {
     batch.delete();
   }
 
-  /// Finds what is due. Call it at the start of a batch, because it does not see changes of the
-  /// batch.
+  /// Returns the events that are due. Call this at the start of a batch, because it does not see
+  /// changes made in the current batch.
   List<Due> due(long nowMillis, int maxEvents) {
     if (firstMillis > nowMillis) {
       return List.of();

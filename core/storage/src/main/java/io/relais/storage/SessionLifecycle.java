@@ -7,8 +7,8 @@ import io.relais.storage.Command.Parting;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Starts and ends sessions. Connections claim and release them, and released sessions end when
-/// they expire. This also publishes or deletes the wills of their clients.
+/// Starts and ends sessions. Connections claim and release sessions, and released sessions end when
+/// they expire. This class also publishes or deletes the clients' wills.
 ///
 /// Owner: the applier.
 final class SessionLifecycle {
@@ -98,9 +98,10 @@ final class SessionLifecycle {
         dropsWill);
   }
 
-  /// Existing sessions can always be claimed. Only new ones need room.
+  /// Checks the limits for a claim. An existing session needs no additional room, but a new session
+  /// or a will does.
   ///
-  /// @return what is full; null: there is enough room
+  /// @return a description of the limit that is reached, or null if there is enough room
   private @Nullable String firstFull(Command.Claim c, @Nullable StoredSession before) {
     int freed = before == null ? 0 : before.willBytes;
     if (c.will() != null && !usage.hasRoomForWill(c.will().message(), freed)) {
@@ -118,7 +119,7 @@ final class SessionLifecycle {
 
   private void resume(StoredSession session) {
     unschedule(session);
-    if (session.owner != null) { // another connection has it until now
+    if (session.owner != null) { // takeover from another connection
       session.sentBelow = queues.sentBelow(session);
       sharedQueues.takeBack(session, false);
     }
@@ -139,14 +140,14 @@ final class SessionLifecycle {
     return Outcome.DONE;
   }
 
-  /// @param aliveMillis when the node was last known to be alive; 0: unknown
+  /// @param aliveMillis when the node was last known to be alive, or 0 if unknown
   Outcome disown(Command.Disown c, long aliveMillis) {
     for (String clientId : c.clientIds()) {
       StoredSession session = sessions.get(clientId);
       if (session != null
           && c.node().equals(session.owner)
           && session.incarnation < c.incarnation()) {
-        effects.taken(session.clientId, session.epoch); // the node may live after all
+        effects.taken(session.clientId, session.epoch); // the node may still be alive
         session.sentBelow = queues.sentBelow(session);
         leave(session, Parting.BY_SERVER, aliveMillis);
       }
@@ -154,13 +155,14 @@ final class SessionLifecycle {
     return Outcome.DONE;
   }
 
-  /// The connection has ended. Publishes the will and ends the session, now or later.
+  /// Handles the end of a connection. Publishes the will and ends the session, now or later.
   ///
-  /// @param endedMillis 0: at some time before this node started
+  /// @param endedMillis when the connection ended, or 0 if it ended at an unknown time before this
+  ///   node started
   private void leave(StoredSession session, Parting parting, long endedMillis) {
     session.owner = null;
     session.queue.read(false);
-    session.queue.dropsFrom = Queue.UNKNOWN; // more may have been sent since it was filled
+    session.queue.dropsFrom = Queue.UNKNOWN; // more entries may have been sent since the last drop
     sharedQueues.takeBack(session, false);
     if (parting == Parting.GOODBYE) {
       wills.drop(session); // [MQTT-3.14.4-3]
@@ -187,7 +189,7 @@ final class SessionLifecycle {
         publishWill(session);
       } else if (waitMillis < expiryMillis || session.expirySeconds == Command.NEVER) {
         session.willAt = schedule(waitMillis, new Due.WillDue(session.clientId, session.epoch));
-      } // else it is published when the session ends [MQTT-3.1.2-8]
+      } // otherwise the will is published when the session ends [MQTT-3.1.2-8]
     }
     if (session.ended || session.expirySeconds != Command.NEVER) {
       session.endAt =
@@ -211,7 +213,7 @@ final class SessionLifecycle {
 
   /// Ends an expired session.
   ///
-  /// @return false if a connection has claimed it again, or it no longer exists
+  /// @return false if a connection has claimed the session again, or the session no longer exists
   boolean expire(Due.SessionExpired due) {
     StoredSession session = sessions.get(due.clientId());
     if (session == null || session.epoch != due.epoch() || !session.endAt.isSet()) {
@@ -236,7 +238,7 @@ final class SessionLifecycle {
     sessions.remove(session);
   }
 
-  /// Deletes everything of a session except its will.
+  /// Deletes all of a session's data except its will.
   private void clear(StoredSession session) {
     sharedQueues.takeBack(session, true);
     subscriptions.removeAll(session);
@@ -297,7 +299,7 @@ final class SessionLifecycle {
     }
   }
 
-  // ---- what is due
+  // ---- scheduling
 
   private StoredSession.At schedule(long delayMillis, Due event) {
     var at = new StoredSession.At(progress.nowMillis() + delayMillis, progress.newNumber());

@@ -16,15 +16,16 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// All sessions by client id, in memory and in the tables. How they begin and end is up to
-/// [SessionLifecycle].
+/// All sessions by client ID, in memory and in the tables. [SessionLifecycle] decides when they
+/// begin and end.
 ///
-/// Owner: the applier. Any thread may ask [#isKept], [#isPersistent], [#ownerOf] and [#clientIds].
+/// Owner: the applier. Any thread may call [#isKept], [#isPersistent], [#ownerOf] and [#clientIds].
 final class Sessions {
   private final Batch batch;
   private final Usage usage;
   private final Map<String, StoredSession> byClient = new ConcurrentHashMap<>();
-  private final NavigableMap<String, StoredSession> ofTenants = new TreeMap<>(); // by client ID
+  // keyed by client ID
+  private final NavigableMap<String, StoredSession> ofTenants = new TreeMap<>();
 
   Sessions(Batch batch, Usage usage) {
     this.batch = batch;
@@ -101,10 +102,11 @@ final class Sessions {
     return byClient.get(clientId);
   }
 
-  /// The session that a connection has claimed.
+  /// Returns the session that a connection has claimed.
   ///
   /// @param epoch identifies the claim
-  /// @return null if the session no longer belongs to this connection. The answer is then [#moved]
+  /// @return null if the session no longer belongs to this connection. The caller then returns
+  ///   [#moved]
   @Nullable StoredSession owned(@Nullable String clientId, long epoch) {
     StoredSession session = clientId == null ? null : byClient.get(clientId);
     return session != null && session.epoch == epoch && session.owner != null ? session : null;
@@ -123,7 +125,7 @@ final class Sessions {
         "The session of client '" + clientId + "' has been taken over or has ended");
   }
 
-  /// All clients whose sessions an older incarnation of a node owns.
+  /// Returns the IDs of the clients whose sessions are owned by an earlier incarnation of a node.
   List<String> ownedBefore(String node, long incarnation) {
     List<String> found = new ArrayList<>();
     for (StoredSession session : byClient.values()) {
@@ -180,8 +182,8 @@ final class Sessions {
 
   // ---- QoS 2 from the client
 
-  /// Remembers the packet ID of a QoS 2 message. If the client uses it again before PUBREL, it
-  /// repeats the message.
+  /// Remembers the packet ID of a QoS 2 message. If the client uses the ID again before PUBREL,
+  /// that message is a duplicate.
   void receive(StoredSession session, int packetId) {
     session.receive(packetId);
     Keys.number(batch.key, Keys.RECEIVED, session.queue.id).u2(packetId);
@@ -198,7 +200,7 @@ final class Sessions {
 
   // ---- entries from shared groups
 
-  /// Marks an entry that comes from a shared group and may return there.
+  /// Records that an entry came from a shared group and may be returned to it.
   void setOrigin(StoredSession session, long sequence, SubscriptionFilter group) {
     session.handOut(sequence, group);
     Keys.pair(batch.key, Keys.ORIGIN, session.queue.id, sequence);
@@ -206,7 +208,7 @@ final class Sessions {
     batch.put();
   }
 
-  /// Marks an entry that will not return to a shared group.
+  /// Forgets which shared group an entry came from, so that the entry will not be returned to it.
   void forgetOrigin(StoredSession session, long sequence) {
     if (session.keep(sequence)) {
       Keys.pair(batch.key, Keys.ORIGIN, session.queue.id, sequence);
@@ -214,7 +216,8 @@ final class Sessions {
     }
   }
 
-  /// No entry returns to this group any more. This looks at all sessions.
+  /// Forgets the origin of all entries that came from this group, so that none is returned to it.
+  /// Scans all sessions.
   void forgetOrigins(SubscriptionFilter group) {
     for (StoredSession session : byClient.values()) {
       for (long sequence : List.copyOf(session.handedOut().keySet())) {

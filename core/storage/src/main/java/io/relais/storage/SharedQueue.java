@@ -2,17 +2,18 @@ package io.relais.storage;
 
 import io.relais.protocol.SubscriptionFilter;
 
-/// The queue of a shared group with persistent members. Its entries are given to members one by
-/// one, and return if a member leaves. If the last persistent member leaves while messages are
-/// waiting, the queue is *orphaned*: it ends as soon as it is empty. The queue of a `$queue` filter
-/// is *named*: it is never orphaned.
+/// The queue of a shared group with persistent members. Its entries are assigned to members one by
+/// one, and are returned to the queue if the member leaves. If the last persistent member leaves
+/// while messages are waiting, the queue is *orphaned*: it ends as soon as it is empty. The queue
+/// of a `$queue` filter is *named*: it is never orphaned.
 ///
-/// A message that returns gets a new sequence at the front. So a late command for the old sequence
-/// has no effect.
+/// A returned message gets a new sequence at the front of the queue, so a late command for the old
+/// sequence has no effect.
 ///
 /// Owner: the applier. Any thread may read the final fields and `qosMax`.
 public final class SharedQueue {
-  /// The first sequence. There is room before it for messages that return.
+  /// The first sequence of a new queue. It leaves room for returned messages, which are added at
+  /// the front.
   public static final long FIRST_SEQUENCE = 1L << 62;
 
   final SubscriptionFilter filter;

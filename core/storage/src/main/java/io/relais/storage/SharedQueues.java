@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The queues of shared groups. A group gets one when its first persistent member joins. Entries
-/// move from there into the queues of members. If a member leaves before it has acknowledged them,
-/// they return. Named queues begin and end by their own commands.
+/// The queues of shared groups. A group gets a queue when its first persistent member joins.
+/// Entries move from the group's queue into the members' queues, and move back if a member leaves
+/// before acknowledging them. Named queues are created and deleted by dedicated commands.
 ///
 /// Owner: the applier.
 final class SharedQueues {
@@ -27,10 +27,10 @@ final class SharedQueues {
   private final Effects effects;
   private final Usage usage;
   private final Runnable relief;
-  private final Map<String, SharedQueue> named = new TreeMap<>(); // by filter
-  private final Map<Long, SharedQueue> all = new TreeMap<>(); // by ID
+  private final Map<String, SharedQueue> named = new TreeMap<>(); // keyed by filter
+  private final Map<Long, SharedQueue> all = new TreeMap<>(); // keyed by queue ID
 
-  /// @param memoryRelief is run after each entry that has returned
+  /// @param memoryRelief runs after each returned entry, to limit the memory that one command uses
   SharedQueues(
       Batch batch,
       Progress progress,
@@ -174,7 +174,8 @@ final class SharedQueues {
     all.values().forEach(mounts::onQueue);
   }
 
-  /// Named queues first, then the oldest groups.
+  /// Returns the depths of up to `limit` queues: named queues first, then the other groups, oldest
+  /// first.
   List<KeptState.Depth> depths(int limit) {
     return Stream.concat(
             named.values().stream(), all.values().stream().filter(group -> !group.isNamed()))
@@ -191,7 +192,8 @@ final class SharedQueues {
         .toList();
   }
 
-  /// Removes a member, if it is one. When the last persistent member leaves, an empty queue ends.
+  /// Removes a client from a group, if it is a member. When the last persistent member leaves, an
+  /// empty queue ends.
   void leave(String clientId, SubscriptionFilter filter) {
     SharedQueue group = subscriptions.queue(filter);
     if (group == null || group.members.get(clientId) == null) {
@@ -266,22 +268,23 @@ final class SharedQueues {
             false);
     queues.put(session.queue, entry, taken);
     sessions.setOrigin(session, entry.sequence(), group.filter);
-    if (!isTransient) { // otherwise its node sends the entry after the outcome
+    if (!isTransient) { // a transient member's node sends the entry once it has the outcome
       effects.queued(session.clientId, session.epoch, entry);
     }
     return entry.sequence();
   }
 
-  /// The entries of transient members have QoS 1, so they always return. Their nodes know the real
-  /// options.
+  /// Returns a stand-in subscription for a transient member. It has QoS 1, so that unacknowledged
+  /// entries always return to the group. The member's node knows the real subscription options.
   private static StoredSubscription transientMember(SharedQueue group) {
     return new StoredSubscription(group.filter, 1, false, true, 0, 0);
   }
 
-  /// Returns the entries that a session got from shared groups and did not acknowledge. QoS 2
-  /// messages that may have been sent stay with the session. [MQTT-4.8.2-4] [MQTT-4.8.2-5]
+  /// Moves the entries that a session got from shared groups and did not acknowledge back to those
+  /// groups. QoS 2 messages that may have been sent stay with the session. [MQTT-4.8.2-4]
+  /// [MQTT-4.8.2-5]
   ///
-  /// @param ends whether the session ends. Named queues then get their QoS 2 messages back too
+  /// @param ends whether the session is ending. Named queues then get their QoS 2 messages back too
   void takeBack(StoredSession session, boolean ends) {
     if (session.handedOut().isEmpty()) {
       return;
@@ -291,7 +294,7 @@ final class SharedQueues {
     for (var handedOut : List.copyOf(session.handedOut().descendingMap().entrySet())) {
       SharedQueue group = subscriptions.queue(handedOut.getValue());
       if (group == null) {
-        continue; // there is nobody else
+        continue; // the group has no queue to return the entry to
       }
       long sequence = handedOut.getKey();
       if (ends && group.isNamed()
@@ -304,14 +307,14 @@ final class SharedQueues {
           effects.offered(group.filter, entry);
         }
       } else if (group.isNamed()) {
-        continue; // it can still return later
+        continue; // keep the origin: the entry returns if the session ends
       }
       sessions.forgetOrigin(session, sequence);
       relief.run();
     }
   }
 
-  /// Creates an entry before all others.
+  /// Creates an entry whose sequence is lower than all others in the group's queue.
   private QueueEntry inFront(SharedQueue group, Message message) {
     long unused = SharedQueue.FIRST_SEQUENCE - progress.newNumber();
     return new QueueEntry(
@@ -352,7 +355,7 @@ final class SharedQueues {
     if (group == null || !group.isOrphaned()) {
       return new Outcome.Found(false);
     }
-    batch.see(); // entries of this batch count too
+    batch.see(); // include the entries of this batch
     boolean all = group.queue.next() <= c.below();
     for (QueueEntry entry : queues.read(group.queue, 0, Integer.MAX_VALUE, LEFT_READ_BYTES)) {
       if (entry.sequence() >= c.below()) {

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// Everything that survives a restart. Only commands change the state, one after the other. The
 /// result depends only on the commands and their log times, so it is the same on every node.
 ///
-/// A batch is any number of [#apply] calls and one [#commit]. After the commit, the changes are
-/// stored as safely as the [Tables] can.
+/// A batch is any number of [#apply] calls and one [#commit]. After the commit, the changes are as
+/// durable as the [Tables] implementation allows.
 ///
 /// Owner: the applier's thread. Any thread may call [#hasSession], [#clientIds], [#durable],
 /// [#users], [#documents], [#births], [#streams], [#replayStreams] and [#sizes]. Limits:
@@ -47,7 +47,7 @@ public final class State implements KeptState, AutoCloseable {
   private final Documents documents;
   private final Births births;
   private final StateSizes sizes = new StateSizes();
-  private long syncedPosition; // as of the last sync that returned
+  private long syncedPosition; // the position at the last completed sync
   private long wallMillis;
 
   private State(Tables tables, Effects effects) {
@@ -105,7 +105,7 @@ public final class State implements KeptState, AutoCloseable {
 
   /// Restores the state from the tables.
   ///
-  /// @param progress is told from time to time what has been restored
+  /// @param progress receives periodic reports of what has been restored
   /// @throws StoreException if the tables cannot be read
   public static State open(Tables tables, Effects effects, Consumer<String> progress) {
     var state = new State(tables, effects);
@@ -114,12 +114,12 @@ public final class State implements KeptState, AutoCloseable {
     return state;
   }
 
-  /// The [#position] that a state in these tables would have.
+  /// Reads the [#position] from the tables, without restoring the state.
   public static long positionIn(Tables tables) {
     return metaIn(tables).position();
   }
 
-  /// The [#logTimeMillis] that a state in these tables would have.
+  /// Reads the [#logTimeMillis] from the tables, without restoring the state.
   public static long logTimeIn(Tables tables) {
     return metaIn(tables).logTimeMillis();
   }
@@ -154,13 +154,14 @@ public final class State implements KeptState, AutoCloseable {
 
   // ---- commands
 
-  /// Sets the time that wills and delayed messages of the next commands have in streams.
+  /// Sets the arrival time that streams record for the wills and delayed messages that the
+  /// following commands publish.
   public void beginBatch(long wallClockMillis) {
     streams.beginBatch(wallClockMillis);
     replayStreams.beginBatch(wallClockMillis);
   }
 
-  /// The next commands have the results that they have in this cluster format.
+  /// Makes the following commands behave as the given cluster format specifies.
   public void useFormat(int clusterFormat) {
     progress.useFormat(clusterFormat);
   }
@@ -169,7 +170,7 @@ public final class State implements KeptState, AutoCloseable {
   ///
   /// @param logTimeMillis ignored if an earlier command had a later time
   public Outcome apply(Command command, long logTimeMillis) {
-    relieve(batch.isLong()); // a few commands can change much, such as a message for everybody
+    relieve(batch.isLong()); // a single command can change a lot, such as a message to all sessions
     progress.next(logTimeMillis);
     return switch (command) {
       case Command.BeginBatch c -> new Outcome.Begun(!nodes.begin(c));
@@ -259,22 +260,23 @@ public final class State implements KeptState, AutoCloseable {
     return outcome;
   }
 
-  /// Bounds the memory of a command that drops or moves any number of entries. It calls this after
-  /// each entry, when the records fit together.
+  /// Bounds the memory use of a command that drops or moves an unlimited number of entries. Such a
+  /// command calls this after each entry, when the records are consistent.
   private void relieve() {
     relieve(batch.isOverlong());
   }
 
   private void relieve(boolean isLong) {
     if (effects.isFull()) {
-      write(true); // before any client hears of it
+      write(true); // sync before any client sees the effects
       effects.flush();
     } else if (isLong) {
       write(false);
     }
   }
 
-  /// @return false if this has changed since it was scheduled
+  /// @return false if the event no longer applies, because the state has changed since it was
+  ///   scheduled
   private boolean fire(Due event) {
     return switch (event) {
       case Due.WillDue due -> lifecycle.publishWill(due);
@@ -287,12 +289,13 @@ public final class State implements KeptState, AutoCloseable {
   /// Ends a batch. When this returns, all changes so far are on disk, if the tables store data on
   /// disk.
   ///
-  /// @param wallClockMillis is stored, so that a restart knows how much time has passed
+  /// @param wallClockMillis the system time, which is stored so that the node knows after a restart
+  ///   how much time has passed
   public void commit(long wallClockMillis) {
     endBatch(wallClockMillis, true);
   }
 
-  /// Ends a batch without a sync. It is on disk after a later [#commit].
+  /// Ends a batch without a sync. A later [#commit] makes the batch durable.
   public void commitLater(long wallClockMillis) {
     endBatch(wallClockMillis, false);
   }
@@ -358,7 +361,7 @@ public final class State implements KeptState, AutoCloseable {
   }
 
   /// A hash of the state's counters. Replicas that have applied the same commands have the same
-  /// one. It belongs to the cluster format, so do not change it.
+  /// digest. The algorithm is part of the cluster format, so do not change it.
   public long digest() {
     long digest = 0;
     for (long counter :
@@ -384,18 +387,19 @@ public final class State implements KeptState, AutoCloseable {
     return progress.nowMillis();
   }
 
-  /// The system time of the last commit; 0: there was none.
+  /// The system time of the last commit, or 0 if there has been none.
   public long wallMillis() {
     return wallMillis;
   }
 
-  /// What is due at a log time. [Command.Fire] does it. Call this at the start of a batch.
+  /// Returns the events that are due at a log time. Apply [Command.Fire] to process each of them.
+  /// Call this at the start of a batch.
   public List<Due> due(long logTimeMillis, int maxEvents) {
     return schedule.due(logTimeMillis, maxEvents);
   }
 
-  /// Must be called if not everything from [#due] was done. The next call of [#due] then returns
-  /// the rest again.
+  /// Must be called if some of the events returned by [#due] were not processed. The next call of
+  /// [#due] then returns them again.
   public void postpone() {
     schedule.postpone();
   }
@@ -406,7 +410,7 @@ public final class State implements KeptState, AutoCloseable {
   }
 
   /// The size of the wills and delayed messages that this batch has published. They stay in memory
-  /// until the batch ends, so end it soon if there are many.
+  /// until the batch ends, so end the batch early if the size is large.
   public long publishedBytes() {
     return messages.publishedBytes();
   }
@@ -421,18 +425,19 @@ public final class State implements KeptState, AutoCloseable {
     return usage.hasLimits();
   }
 
-  /// Any thread.
+  /// May be called from any thread.
   public StoreLimits limits() {
     return usage.limits();
   }
 
-  /// The last known incarnation of a node; 0: none.
+  /// The last known incarnation of a node, or 0 if there is none.
   public long incarnation(String node) {
     return nodes.last(node).incarnation();
   }
 
-  /// Whether a node should send a batch, even an empty one. If it dies, its wills count as due at
-  /// the time of its last batch, and a message since then would make them outdated.
+  /// Whether a node should send a batch, even an empty one. If the node dies, its wills count as
+  /// due at the time of its last batch, so a retained message published since that batch would
+  /// wrongly make them outdated.
   public boolean awaitsBatchOf(String node) {
     return willTopics.lastPublishedMillis() > nodes.last(node).aliveMillis();
   }
@@ -442,7 +447,7 @@ public final class State implements KeptState, AutoCloseable {
     return Set.copyOf(nodes.names());
   }
 
-  /// All nodes that have been started or own something.
+  /// All nodes that have been started, or that own a session or an exclusive filter.
   public Set<String> nodes() {
     Set<String> names = new TreeSet<>(nodes.names());
     sessions.addOwners(names);
@@ -456,7 +461,7 @@ public final class State implements KeptState, AutoCloseable {
     return sessions.ownedBefore(node, incarnation);
   }
 
-  // ---- questions
+  // ---- queries
 
   public boolean hasSession(String clientId) {
     return sessions.isKept(clientId);
@@ -470,7 +475,8 @@ public final class State implements KeptState, AutoCloseable {
     return sessions.ownerOf(clientId);
   }
 
-  /// The clients with a session or a will, in no particular order. The set changes with the state.
+  /// The clients with a session or a will, in no particular order. The set is a live view of the
+  /// state.
   public Set<String> clientIds() {
     return sessions.clientIds();
   }
@@ -503,7 +509,7 @@ public final class State implements KeptState, AutoCloseable {
     return sizes;
   }
 
-  /// @return null if there is no session, or only its will
+  /// @return null if there is no session, or only its will is left
   @Nullable StoredSession session(String clientId) {
     StoredSession session = sessions.get(clientId);
     return session == null || session.ended ? null : session;
@@ -521,7 +527,7 @@ public final class State implements KeptState, AutoCloseable {
     return session == null ? List.of() : queues.read(session.queue, from, entriesMax, bytesMax);
   }
 
-  /// Reads a page of a stream, starting with the block that has an offset.
+  /// Reads a page of a stream, starting with the block that contains the offset `from`.
   public List<StreamBlock> readStream(long stream, long from, long bytesMax) {
     return (replayStreams.withId(stream) == null ? streams : replayStreams)
         .read(stream, from, bytesMax);
@@ -540,8 +546,9 @@ public final class State implements KeptState, AutoCloseable {
 
   /// Reads the retained messages of several filters, until they add up to the size of one page.
   ///
-  /// @param limit the number of messages for all filters together
-  /// @return a page for each of the first queries, at least one. Only the last can be incomplete
+  /// @param limit the maximum number of messages for all filters together
+  /// @return one page per query, in order, until a limit is reached; at least one page. Only the
+  ///   last page can be incomplete
   public List<RetainedPage> readRetained(List<RetainedQuery> queries, int limit) {
     return retained.read(queries, limit);
   }
@@ -549,7 +556,7 @@ public final class State implements KeptState, AutoCloseable {
   /// A page of retained messages.
   ///
   /// @param storedAtMillis when each message was stored, in log time
-  /// @param next the value of `after` for the next page; null: there are no more
+  /// @param next the value of `after` for the next page, or null if this is the last page
   public record RetainedPage(List<Message> messages, long[] storedAtMillis, @Nullable String next) {
     public static final RetainedPage EMPTY = new RetainedPage(List.of(), new long[0], null);
   }
@@ -591,7 +598,7 @@ public final class State implements KeptState, AutoCloseable {
         durable.queues(topic).stream().map(group -> group.filter).toList());
   }
 
-  /// Closes the tables. Changes without a commit are lost.
+  /// Closes the tables. Uncommitted changes are lost.
   @Override
   public void close() {
     tables.close();

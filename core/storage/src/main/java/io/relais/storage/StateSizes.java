@@ -11,7 +11,7 @@ public final class StateSizes {
   volatile long retainedBytes;
   volatile int delayedMessages;
 
-  /// Persistent sessions.
+  /// The number of persistent sessions.
   public int sessions() {
     return sessions;
   }
@@ -20,7 +20,7 @@ public final class StateSizes {
     return subscriptions;
   }
 
-  /// The estimated heap for sessions and subscriptions.
+  /// The estimated heap usage of sessions and subscriptions.
   public long heapBytes() {
     return heapBytes;
   }

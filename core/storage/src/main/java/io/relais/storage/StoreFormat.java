@@ -8,17 +8,17 @@ public final class StoreFormat {
   /// The format of the first release. Its tables need a [Migration].
   static final int FIRST = 1;
 
-  /// The oldest format whose tables can be read as they are. Later ones only add records.
+  /// The oldest format whose tables can be read without migration. Later formats only add records.
   static final int OLDEST = 5;
 
-  /// Formats 2 to 4 were never released.
+  /// All readable formats. Formats 2 to 4 were never released.
   public static final List<Integer> KNOWN = List.of(FIRST, OLDEST, 6, 7, 8, DataDirectory.FORMAT);
 
   private static final String PREFIX = "relais store format ";
 
   private StoreFormat() {}
 
-  /// The format whose records a cluster format writes.
+  /// Returns the store format that a node writes while it uses the given cluster format.
   static int of(int clusterFormat) {
     if (clusterFormat < ClusterFormats.FOURTH) {
       return clusterFormat < ClusterFormats.SECOND ? OLDEST : 6;

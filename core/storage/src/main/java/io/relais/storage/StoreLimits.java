@@ -7,18 +7,19 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.function.IntToLongFunction;
 
-/// The limits of the state. They are a part of it, so every node applies the same ones.
+/// The limits of the state. They are stored in the state itself, so every node applies the same
+/// limits.
 ///
-/// @param queueMessages entries in the queue of a session
-/// @param queueBytes size of the queue of a session
-/// @param rejectWhenFull if a queue is full: true: refuse new messages; false: drop the oldest
+/// @param queueMessages the maximum number of entries in a session's queue
+/// @param queueBytes the maximum size of a session's queue
+/// @param rejectWhenFull whether a full queue refuses new messages. If false, it drops the oldest
 ///   entry that is not in flight
-/// @param retainedMessages topics with a retained message
-/// @param delayedMessages messages that are published later
-/// @param totalBytes size of all messages, each counted once
-/// @param sessions persistent sessions
-/// @param heapBytes memory for sessions and subscriptions, see [Usage]. Users may use an additional
-///   quarter of this, and each collection of documents a sixteenth
+/// @param retainedMessages the maximum number of topics with a retained message
+/// @param delayedMessages the maximum number of messages that are waiting to be published later
+/// @param totalBytes the maximum size of all messages, each counted once
+/// @param sessions the maximum number of persistent sessions
+/// @param heapBytes the maximum memory for sessions and subscriptions; see [Usage]. User accounts
+///   may take an additional quarter of this amount, and each collection of documents a sixteenth
 public record StoreLimits(
     int queueMessages,
     long queueBytes,
@@ -28,7 +29,7 @@ public record StoreLimits(
     long totalBytes,
     int sessions,
     long heapBytes) {
-  private static final int HEAP = 7; // the index of its field
+  private static final int HEAP = 7; // the index of `heapBytes` in `number`
 
   public StoreLimits {
     if (queueMessages < 1 || queueBytes < 1 || totalBytes < 1 || sessions < 1) {
@@ -36,7 +37,7 @@ public record StoreLimits(
     }
   }
 
-  /// As in release 5b12257.
+  /// The constructor of release 5b12257, kept for compatibility.
   public StoreLimits(
       int queueMessages,
       long queueBytes,
@@ -55,12 +56,14 @@ public record StoreLimits(
         defaults().heapBytes);
   }
 
-  /// These limits, with the values that differ between two others taken from the second.
+  /// Returns a copy of these limits in which each value that differs between `from` and `to` is
+  /// taken from `to`.
   public StoreLimits withChanges(StoreLimits from, StoreLimits to) {
     return of(i -> from.number(i) == to.number(i) ? number(i) : to.number(i));
   }
 
-  /// These limits, with each value that all of the others have. The heap is the smallest of theirs.
+  /// Returns a copy of these limits that adopts each value on which all elements of `all` agree.
+  /// The heap limit is always the smallest one in `all`.
   public StoreLimits withAgreed(List<StoreLimits> all) {
     return of(
         i -> {
@@ -130,7 +133,7 @@ public record StoreLimits(
     return defaults(Runtime.getRuntime().maxMemory());
   }
 
-  /// @param heap how much of it the node may use
+  /// @param heap the heap size that the node may use, in bytes
   public static StoreLimits defaults(long heap) {
     return new StoreLimits(
         100_000, 256L << 20, false, 1_000_000, 100_000, heap / 2, 1_000_000, heap / 5 * 2);

@@ -24,7 +24,8 @@ public final class StoredSession {
   private static final int SEPARATE_COPIES = 16;
   private static final int WILL_DUE = 32;
 
-  /// When something happens to a session. Both are 0 if it is not scheduled.
+  /// The time and number of a session's event in the schedule. Both are 0 if the event is not
+  /// scheduled.
   public record At(long millis, long number) {
     public static final At NEVER = new At(0, 0);
 
@@ -47,20 +48,21 @@ public final class StoredSession {
   public long incarnation;
   public long expirySeconds;
   public int window = 1;
-  public int willBytes; // as it counts against limits; 0: it has none. See [Wills]
+  public int willBytes; // the will's size for the limits, or 0 if none; see [Wills]
   public long willDelaySeconds;
   public long sentBelow;
   public At willAt = At.NEVER;
   public At endAt = At.NEVER;
 
-  /// Whether the server has ended the connection. The will then waits, and is deleted if the client
-  /// returns in time.
+  /// Whether the will is deferred because the server closed the connection. The will is deleted if
+  /// the client reconnects in time.
   public boolean deferred;
 
-  /// When its retained will was due, if the server has put it off; otherwise 0.
+  /// The time at which the session's retained will was originally due, if the server has deferred
+  /// it; otherwise 0.
   public long willDueMillis;
 
-  WillTopics.@Nullable Topic willTopic; // null: it has no retained will
+  WillTopics.@Nullable Topic willTopic; // null if the session has no retained will
 
   /// See [Command.Claim].
   public boolean separateCopies;
@@ -79,7 +81,7 @@ public final class StoredSession {
     this.queue = queue;
   }
 
-  /// A copy for others.
+  /// Returns a snapshot of the session for use outside the state.
   KeptSession kept() {
     return new KeptSession(
         clientId,
@@ -100,7 +102,8 @@ public final class StoredSession {
   void put(StoredSubscription subscription) {
     if (!(subscriptions instanceof LinkedHashMap)) {
       if (subscriptions.isEmpty() || subscriptions.containsKey(subscription.filter())) {
-        subscriptions = Map.of(subscription.filter(), subscription); // far smaller
+        // far smaller than a LinkedHashMap
+        subscriptions = Map.of(subscription.filter(), subscription);
         return;
       }
       subscriptions = new LinkedHashMap<>(subscriptions);
@@ -108,8 +111,9 @@ public final class StoredSession {
     subscriptions.put(subscription.filter(), subscription);
   }
 
-  /// The last topic that was checked for retained messages of a subscription, or an empty string
-  /// before the first one. For a replay, it is the text of its [ReplayPosition].
+  /// Returns the last topic that was checked for a subscription's retained messages, or an empty
+  /// string if none has been checked yet. For a replay, returns the string form of its
+  /// [ReplayPosition].
   ///
   /// @return null if the subscription needs no more retained messages
   @Nullable String owed(SubscriptionFilter filter) {
@@ -146,7 +150,8 @@ public final class StoredSession {
     return true;
   }
 
-  /// Entries of the queue that come from shared groups and may return there, by sequence.
+  /// Maps the sequence of each queue entry that came from a shared group, and may be returned to
+  /// it, to that group.
   NavigableMap<Long, SubscriptionFilter> handedOut() {
     return handedOut;
   }
@@ -158,9 +163,9 @@ public final class StoredSession {
     handedOut.put(sequence, from);
   }
 
-  /// Marks an entry so that it does not return to its shared group.
+  /// Marks an entry so that it is not returned to its shared group.
   ///
-  /// @return whether it came from one
+  /// @return whether the entry came from a shared group
   boolean keep(long sequence) {
     return !handedOut.isEmpty() && handedOut.remove(sequence) != null;
   }

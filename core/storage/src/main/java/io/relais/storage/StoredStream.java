@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoredStream {
   private static final int BLOCK_BYTES = 64 << 10;
 
-  /// What a block needs besides its messages.
+  /// The size that a block takes in addition to its messages.
   public static final int BLOCK_OVERHEAD_BYTES = 64;
 
   private static final int READ_BLOCKS_MAX = 2_000;
@@ -26,7 +26,7 @@ public final class StoredStream {
   final boolean forReplay;
   String filter;
   long bytes;
-  long countedBytes; // its part of the sum of all streams
+  long countedBytes; // the size last added to the total of all streams
   private final Batch batch;
   private long first;
   private long next;
@@ -38,7 +38,7 @@ public final class StoredStream {
 
   private ByteWriter open = new ByteWriter(256); // the newest block
   private long openMillis;
-  private StreamBlock.@Nullable Key openKey; // if a part of the open block is stored
+  private StreamBlock.@Nullable Key openKey; // null unless part of the open block is already stored
   private long committed; // the value of `next` when the batch began
 
   StoredStream(Batch batch, StreamState from) {
@@ -60,7 +60,8 @@ public final class StoredStream {
     return new StreamState(id, name, filter, first, next, bytes, oldestMillis, wanted, followers);
   }
 
-  /// The stream of a data rule can have several, one in each line.
+  /// Returns the stream's topic filters. The stream of a data rule can have several, stored one per
+  /// line.
   List<String> filters() {
     return forReplay ? List.of(filter) : filter.lines().toList();
   }
@@ -78,10 +79,11 @@ public final class StoredStream {
     return hasEnded() && first == next;
   }
 
-  /// A follower that a node adds begins at the end. One that replaces another begins with the
-  /// slowest, so a sink keeps its backlog if it is renamed.
+  /// Sets the followers that a node requests for this stream. An added follower starts at the end
+  /// of the stream. A follower that replaces another starts at the offset of the slowest follower,
+  /// so that a renamed sink keeps its backlog.
   ///
-  /// @param names empty: the node does not want the stream
+  /// @param names the names of the followers, or an empty list if the node does not need the stream
   void want(String node, List<String> names) {
     List<String> before = wanted.get(node);
     long start = before != null && names.containsAll(before) ? next : state().passed();
@@ -131,9 +133,10 @@ public final class StoredStream {
     }
   }
 
-  /// Deletes blocks of earlier batches while they are passed or beyond a limit.
+  /// Deletes the oldest blocks of earlier batches, as long as all followers have passed them or
+  /// they exceed the size or age limit.
   ///
-  /// @return how many it has deleted
+  /// @return the number of deleted blocks
   int trim(long bytesMax, long beforeMillis, int blocksMax) {
     if (first == committed) {
       return 0;
@@ -175,7 +178,8 @@ public final class StoredStream {
     return deleted;
   }
 
-  /// The first block can begin before `from`, or after it if messages were deleted.
+  /// Reads a page of blocks. The first block can begin before `from`, or after it if messages were
+  /// deleted.
   List<StreamBlock> read(long from, long bytesMax) {
     List<StreamBlock> found = new ArrayList<>();
     long left = bytesMax;
@@ -198,8 +202,9 @@ public final class StoredStream {
         Keys.pair(batch.key, Keys.BLOCK, id, committed + 1).copy());
   }
 
-  /// Called before each write. A write within a batch leaves the block open: such writes differ
-  /// between nodes, and the blocks must not.
+  /// Called before each write. A write in the middle of a batch leaves the block open, because such
+  /// writes happen at different points on different nodes, and blocks must be identical on all
+  /// nodes.
   void flush() {
     storeOpenBlock();
     Keys.number(batch.key, Keys.STREAM, id);

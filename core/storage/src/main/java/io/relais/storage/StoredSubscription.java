@@ -2,9 +2,9 @@ package io.relais.storage;
 
 import io.relais.protocol.SubscriptionFilter;
 
-/// A subscription with its options, as it is kept.
+/// A subscription with its options, as it is stored.
 ///
-/// @param id the subscription identifier; 0: none
+/// @param id the subscription identifier, or 0 if there is none
 public record StoredSubscription(
     SubscriptionFilter filter,
     int qos,

@@ -7,13 +7,14 @@ import java.util.List;
 
 /// Consecutive messages of a stream, as they are stored. The reader decodes them on its own thread.
 public record StreamBlock(byte[] bytes) {
-  /// @param arrivalMillis by the system clock of the node that received the message
+  /// @param arrivalMillis the arrival time, by the system clock of the node that received the
+  ///   message
   public record Entry(long offset, long arrivalMillis, Message message) {}
 
-  /// The key of a block says all that is needed to delete it.
+  /// The key of a block. It contains everything that is needed to delete the block.
   ///
-  /// @param below the offset after its last message
-  /// @param atMillis when it was stored, in log time
+  /// @param below the offset after the block's last message
+  /// @param atMillis when the block was stored, in log time
   public record Key(long stream, long below, long atMillis, long bytes) {
     public void write(ByteWriter to) {
       Keys.pair(to, Keys.BLOCK, stream, below).u8(atMillis).u8(bytes);

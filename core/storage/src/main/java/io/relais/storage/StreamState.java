@@ -14,8 +14,8 @@ import java.util.function.Function;
 /// @param first the offset of the oldest message that is still stored
 /// @param next the offset that the next message will get
 /// @param oldestMillis when the oldest message was stored, in log time
-/// @param wanted the followers that each node wants. Empty: the stream has ended, and is being
-///   deleted
+/// @param wanted the followers that each node has requested. If empty, the stream has ended and is
+///   being deleted
 public record StreamState(
     long id,
     String name,
@@ -26,14 +26,14 @@ public record StreamState(
     long oldestMillis,
     Map<String, List<String>> wanted,
     Map<String, Position> followers) {
-  /// How far a follower is, and what it has counted on the way.
+  /// A follower's position in the stream, and its counters.
   ///
-  /// @param start the offset at which it began
-  /// @param offset of the first message that it has not finished
-  /// @param lost messages that were deleted before it had finished them
-  /// @param unread messages that it could not read
-  /// @param written points that it has stored
-  /// @param rejected points that it could not store
+  /// @param start the offset at which the follower began
+  /// @param offset the offset of the first message that the follower has not finished
+  /// @param lost the number of messages that were deleted before the follower had finished them
+  /// @param unread the number of messages that the follower could not read
+  /// @param written the number of points that the follower has stored
+  /// @param rejected the number of points that the follower could not store
   public record Position(
       long start, long offset, long lost, long unread, long written, long rejected) {}
 

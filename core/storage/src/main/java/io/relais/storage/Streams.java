@@ -18,19 +18,19 @@ import org.jspecify.annotations.Nullable;
 /// followers have passed it.
 ///
 /// The state has two sets of streams with separate limits: one for sinks, and one for clients that
-/// replay. A stream of the second set has only the follower [#REPLAY], which never moves. So its
-/// messages stay until they reach a limit.
+/// replay. A replay stream has only the follower [#REPLAY], which never moves, so its messages stay
+/// until they reach a limit.
 ///
-/// Owner: the applier. Any thread may call the public methods. Limits: those of
-/// [Command.TrimStreams]. If the streams are too large together, the largest one loses its oldest
-/// messages. No publisher is refused for that.
+/// Owner: the applier. Any thread may call the public methods. Limits: set by
+/// [Command.TrimStreams]. If the total size of the streams exceeds the limit, the largest stream
+/// loses its oldest messages. Publishers are never refused because of this limit.
 public final class Streams {
   private static final int TRIMMED_BLOCKS_MAX = 2_000;
 
-  /// The record of this ID holds the limit of bytes.
+  /// The reserved stream ID whose record holds the total size limit.
   public static final long LIMIT_ID = 0;
 
-  /// The same for the streams that clients can replay.
+  /// Like [#LIMIT_ID], but for the streams that clients can replay.
   public static final long REPLAY_LIMIT_ID = -1;
 
   /// The follower of the streams that clients can replay, and the prefix of their names.
@@ -46,7 +46,8 @@ public final class Streams {
   private final Set<StoredStream> changed = new LinkedHashSet<>();
   private final Map<Long, StreamState> published = new ConcurrentHashMap<>();
   private final Map<String, StreamState> byName = new ConcurrentHashMap<>();
-  private final Map<Long, Long> firstUnsynced = new ConcurrentHashMap<>(); // offsets, by ID
+  // offsets, keyed by stream ID
+  private final Map<Long, Long> firstUnsynced = new ConcurrentHashMap<>();
   private long totalBytes;
   private volatile long bytesMax = Long.MAX_VALUE;
   private volatile Runnable listener = () -> {};
@@ -85,12 +86,13 @@ public final class Streams {
     return bytesMax;
   }
 
-  /// The size that each stream can keep, however large the others are.
+  /// The size that each stream may keep, however large the other streams are.
   public long fairShareBytes() {
     return bytesMax / Math.max(1, published.size());
   }
 
-  /// @param callback runs on the applier's thread after each batch that has changed a stream
+  /// @param callback runs on the applier's thread after each batch that has changed a stream, so it
+  ///   must return quickly
   public void whenChanged(Runnable callback) {
     listener = callback;
   }
@@ -145,7 +147,8 @@ public final class Streams {
 
   private void resubscribe(StoredStream stream, List<String> before) {
     List<String> now = stream.hasEnded() ? List.of() : stream.filters();
-    // In this order, so that loops always find a topic that matches both.
+    // Add before removing, so that loops always find the stream for a topic that matches both an
+    // old and a new filter.
     now.stream()
         .filter(filter -> !before.contains(filter))
         .forEach(filter -> subscriptions.put(filter, stream));
@@ -171,7 +174,7 @@ public final class Streams {
     changed.add(stream);
   }
 
-  /// @param arrivalMillis 0: the time of the batch
+  /// @param arrivalMillis the arrival time, or 0 to use the time of the batch
   void add(Message message, long arrivalMillis) {
     if (byId.isEmpty()) {
       return;
@@ -209,7 +212,8 @@ public final class Streams {
     return at != null && at.offset() == offset;
   }
 
-  /// Like [#onFollowed] for a stream that exists, but it leaves the deleting to a later command.
+  /// Like [#onFollowed], but the stream must exist, and passed blocks are left for a later command
+  /// to delete.
   void move(Command.Followed c) {
     StoredStream stream = requireNonNull(byId.get(c.stream()));
     stream.onFollowed(c);
@@ -270,7 +274,8 @@ public final class Streams {
     }
   }
 
-  /// Each stream may keep an equal share. Larger ones also get what smaller ones do not need.
+  /// Trims the streams to the total size limit. Each stream may keep an equal share, and larger
+  /// streams also get the space that smaller streams do not use.
   private void enforceLimit() {
     changed.forEach(this::count);
     if (totalBytes <= bytesMax) {
@@ -311,7 +316,7 @@ public final class Streams {
     }
     for (StoredStream stream : changed) {
       StreamState before = published.get(stream.id);
-      if (!isSynced) { // first, so that no reader sees the new messages without this mark
+      if (!isSynced) { // before publishing, so that no reader takes the new messages for synced
         firstUnsynced.putIfAbsent(stream.id, before == null ? 0 : before.next());
       }
       publish(stream);

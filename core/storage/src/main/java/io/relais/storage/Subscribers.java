@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The sessions that have one filter, by client ID. No change takes longer if there are more.
+/// The sessions that subscribe to one filter, by client ID. Every change takes constant time.
 ///
 /// Owner: the applier. Any thread may call [#size].
 final class Subscribers {
@@ -49,7 +49,7 @@ final class Subscribers {
     withQos2 += qos == 2 ? change : 0;
   }
 
-  /// The highest QoS; -1 if there are none.
+  /// The highest QoS of the subscriptions, or -1 if there are none.
   int qosMax() {
     return withQos2 > 0 ? 2 : withQos1 > 0 ? 1 : isEmpty() ? -1 : 0;
   }

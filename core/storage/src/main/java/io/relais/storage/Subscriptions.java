@@ -108,7 +108,8 @@ final class Subscriptions {
     return new Outcome.Subscribed(reasons, existed);
   }
 
-  /// Also claims an exclusive filter if it is free.
+  /// Whether the subscription can be granted. As a side effect, claims an exclusive filter if it is
+  /// free.
   private boolean hasRoomFor(StoredSession session, SubscriptionFilter filter, boolean isNew) {
     if (isNew && !usage.hasHeapForSubscription(filter)) {
       return false;
@@ -157,7 +158,7 @@ final class Subscriptions {
     if (session == null) {
       return Sessions.moved(c.clientId());
     }
-    batch.see(); // messages of this batch count too
+    batch.see(); // include the messages of this batch
     StoredSubscription subscription = c.subscription();
     SubscriptionFilter filter = subscription.filter();
     RetainedMessages.Page page = retained.match(filter.filter(), c.after(), Command.RETAINED_PAGE);

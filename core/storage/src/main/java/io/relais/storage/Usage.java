@@ -5,22 +5,22 @@ import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.table.ByteReader;
 import org.jspecify.annotations.Nullable;
 
-/// The limits of the store, and how much all clients together use of them. It counts two sizes: the
-/// bytes of messages and wills, which are in the tables, and the heap that sessions and
-/// subscriptions need. The latter is an estimate from measurements, plus the length of their texts.
+/// The limits of the store, and the total usage of all clients. Two sizes are tracked: the bytes of
+/// messages and wills, which are in the tables, and the heap that sessions and subscriptions need.
+/// The heap size is an estimate, based on measured overheads plus the length of the strings.
 ///
 /// Owner: the applier.
 final class Usage {
   private static final int SESSION_BYTES = 320;
   private static final int SUBSCRIPTION_BYTES = 300;
-  private static final int LEVEL_BYTES = 90; // a node of the tree
+  private static final int LEVEL_BYTES = 90; // one node of the subscription tree
   private static final int GROUP_BYTES = 300;
   private static final int EXCLUSIVE_BYTES = 120;
 
   final MountUsages mounts = new MountUsages();
   private final Batch batch;
   private volatile StoreLimits limits = StoreLimits.defaults();
-  private boolean limited; // by a command, now or before the start
+  private boolean limited; // whether a command has ever set the limits
   private long messageBytes;
   private long heapBytes;
   private int persistentSessions;
@@ -72,8 +72,8 @@ final class Usage {
     return messageBytes + message.bytes() <= limits.totalBytes();
   }
 
-  /// Wills may use a sixteenth more than messages. So clients with wills can still connect and
-  /// receive their messages when the store is full.
+  /// Whether there is room for a will. Wills may exceed the byte limit by a sixteenth, so that
+  /// clients with wills can still connect and receive their messages when the store is full.
   ///
   /// @param freed the size of the old will that this one replaces
   boolean hasRoomForWill(Message message, int freed) {
@@ -146,16 +146,17 @@ final class Usage {
     String group = filter.group();
     return SUBSCRIPTION_BYTES
         + levels * LEVEL_BYTES
-        + 2 * textBytes(text) // once as a whole, once in levels
+        + 2 * textBytes(text) // stored once whole, and once split into levels
         + (group == null ? 0 : GROUP_BYTES + textBytes(group));
   }
 
-  /// The largest possible size of a text.
+  /// An upper bound for the heap size of a string's characters.
   private static long textBytes(String text) {
     return 2L * text.length();
   }
 
-  /// The answer to administrators if there is no room for more users or documents.
+  /// Returns the refusal that administrators get when there is no memory for more users, documents
+  /// or named queues.
   static Outcome noMemoryFor(String resourceName) {
     return new Outcome.Refused(
         ReasonCode.QUOTA_EXCEEDED,

@@ -33,7 +33,7 @@ public final class Users {
   private final Batch batch;
   private final Usage usage;
   private final Effects effects;
-  private long bytes; // the applier's
+  private long bytes; // accessed only by the applier
 
   Users(Batch batch, Usage usage, Effects effects) {
     this.batch = batch;

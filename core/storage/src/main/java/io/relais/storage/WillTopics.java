@@ -8,11 +8,13 @@ import java.util.HexFormat;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The topics of retained wills, each with the time of the last retained message there that was no
-/// will. A will that the server has put off must not replace such a message. The retained message
-/// itself cannot tell: it may be empty, have expired, or have been replaced by another will.
+/// Tracks the topics of retained wills, each with the time of the last ordinary (non-will) retained
+/// message on that topic. A will that the server has deferred must not replace a message published
+/// after the will was due. The time cannot be taken from the retained message itself, which may
+/// have been empty, have expired, or have been replaced by another will.
 ///
-/// Owner: the applier. Limits: one name of [#NAME_CHARS_MAX] for each topic with a will.
+/// Owner: the applier. Limits: one name of at most [#NAME_CHARS_MAX] characters for each topic with
+/// a will.
 final class WillTopics {
   private static final int NAME_CHARS_MAX = 100;
 
@@ -20,7 +22,7 @@ final class WillTopics {
   static final class Topic {
     private final String name;
     private int wills;
-    private long publishedMillis; // 0: not since it has a will
+    private long publishedMillis; // 0 if nothing was retained since the topic got a will
 
     private Topic(String name) {
       this.name = name;
@@ -55,7 +57,7 @@ final class WillTopics {
                 new ByteReader(value).variable());
   }
 
-  /// The session has a new will.
+  /// Registers a session's new will, replacing its previous will.
   void add(StoredSession session, Message will) {
     remove(session);
     if (will.retain()) {
@@ -77,7 +79,7 @@ final class WillTopics {
     }
   }
 
-  /// @param publisher null: it has no session in the store
+  /// @param publisher the publisher's session, or null if the publisher has no session in the store
   void onRetained(Message message, @Nullable StoredSession publisher) {
     Topic topic = byName.isEmpty() ? null : byName.get(name(message));
     if (topic == null || !progress.dropsLateWills()) {
@@ -93,19 +95,22 @@ final class WillTopics {
     }
   }
 
-  /// Whether the will of a session would replace a message that came after it was due.
+  /// Whether a session's will would replace a retained message that was published after the will
+  /// was due.
   static boolean isOutdated(StoredSession session) {
     return session.willDueMillis != 0
         && session.willTopic != null
         && session.willTopic.publishedMillis > session.willDueMillis;
   }
 
-  /// Of any topic, since this state was opened; 0: never.
+  /// The latest publish time recorded for any topic since this state was opened, or 0 if there is
+  /// none.
   long lastPublishedMillis() {
     return lastPublishedMillis;
   }
 
-  /// A long topic is replaced by its hash. No topic contains `#`.
+  /// Returns the name under which a message's topic is tracked. A long topic is replaced by `#` and
+  /// its hash, which cannot collide with a topic because no topic contains `#`.
   private static String name(Message message) {
     if (message.topic().length() <= NAME_CHARS_MAX) {
       return message.topic();

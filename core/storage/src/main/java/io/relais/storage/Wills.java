@@ -15,7 +15,7 @@ final class Wills {
   private final Batch batch;
   private final Usage usage;
   private final WillTopics topics;
-  private final Map<String, StoredWill> unwritten = new HashMap<>(); // by client id
+  private final Map<String, StoredWill> unwritten = new HashMap<>(); // keyed by client ID
   private int spentBytes;
 
   Wills(Batch batch, Usage usage, WillTopics topics) {
@@ -26,7 +26,7 @@ final class Wills {
 
   /// Replaces the will of a session.
   ///
-  /// @param will null: delete it
+  /// @param will the new will, or null to delete the will
   void put(StoredSession session, @Nullable StoredWill will) {
     if (will == null) {
       drop(session);
@@ -57,8 +57,9 @@ final class Wills {
     }
   }
 
-  /// Publishes the will of a session, and deletes it. Its message can take its room. Its record
-  /// goes last, because a crash can end a long command after any entry that it drops.
+  /// Publishes a session's will, and deletes it. The published message may use the room that the
+  /// will occupied. The will's record is deleted last, because a crash can interrupt a long command
+  /// after any entry that the command drops.
   void spend(StoredSession session, Runnable publish) {
     spentBytes = session.willBytes;
     usage.removeMessage(spentBytes);
@@ -68,7 +69,8 @@ final class Wills {
     drop(session);
   }
 
-  /// The size of the will that [#spend] is publishing. It is in the tables, but not in the usage.
+  /// The size of the will that [#spend] is publishing. That will is still in the tables, but no
+  /// longer counts in the usage.
   int spentBytes() {
     return spentBytes;
   }

@@ -19,7 +19,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// One of each kind; [RestartTest] and others take whole histories through the codec.
+/// Tests the codec with an example of each kind of command. [RestartTest] and other tests pass
+/// whole command sequences through the codec.
 class CommandCodecTest {
   private static final Message MESSAGE =
       new Message(
@@ -136,7 +137,7 @@ class CommandCodecTest {
         .hasMessageContaining("newer version");
   }
 
-  /// All nodes would fail when they apply them.
+  /// Applying such a command would fail on every node.
   @Test
   void commands_that_cannot_be_applied_are_refused() throws MalformedPacket {
     SubscriptionFilter plain = SubscriptionFilter.parse("t/#");

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// One small command that concerns very many sessions or entries takes little memory.
+/// Tests that a small command that affects very many sessions or queue entries needs little memory.
 class FanOutTest {
   private static final long NOW = 1_000_000;
   private static final int MEBIBYTE = 1 << 20;
 
-  /// Notes how much is read, and the largest write.
+  /// Tables that record the number of bytes read and the size of the largest write.
   private final class Measured implements Tables {
     private final Tables tables = new HeapTables();
 
@@ -74,7 +74,7 @@ class FanOutTest {
   private int dropped;
   private long held;
   private long mostHeld;
-  private boolean crashes; // after the next write
+  private boolean crashes; // if set, the next write completes and then throws
 
   /// Holds offered entries until a flush, as the broker does.
   private final Effects effects =
@@ -86,7 +86,8 @@ class FanOutTest {
                 switch (method.getName()) {
                   case "dropped" -> {
                     dropped++;
-                    held += crashes ? 5 * MEBIBYTE : 0; // so that the command is split here
+                    // make the effects full, so that the command is split here
+                    held += crashes ? 5 * MEBIBYTE : 0;
                   }
                   case "offered" -> held += ((QueueEntry) arguments[1]).bytes();
                   case "flush" -> held = 0;

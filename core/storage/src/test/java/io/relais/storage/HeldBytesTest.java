@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What clients leave in the state has a bound in sum, on the heap and in the tables.
+/// Tests that the total size of the data that clients leave in the state is limited, both on the
+/// heap and in the tables.
 class HeldBytesTest {
   private static final long NOW = 1_000;
 
@@ -151,7 +152,8 @@ class HeldBytesTest {
     for (int i = 0; i < others; i++) {
       subscribe("other" + i, epoch(claim("other" + i, true, null)), "t");
     }
-    for (String client : List.of("p", "a")) { // a hash map gives them in an order of its own
+    // in a hash map, the order of these two IDs depends on the map's capacity
+    for (String client : List.of("p", "a")) {
       long epoch = epoch(claim(client, true, null));
       subscribe(client, epoch, "t");
       subscribe(client, epoch, client);

@@ -15,7 +15,8 @@ import java.util.Random;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// What was removed costs nobody anything: neither time to step over nor room.
+/// Tests that deleted records cost nothing: scans spend no time skipping them, and they use no
+/// space.
 class LeftoversTest {
   private final WatchedTables tables = new WatchedTables(new HeapTables());
   private final State state = State.open(tables, new RecordedEffects(), restored -> {});

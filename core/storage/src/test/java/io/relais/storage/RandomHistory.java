@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/// Commands as clients may cause them, in batches, so many of a kind that limits are reached.
+/// Generates batches of random commands like those that clients cause, with enough of each kind to
+/// reach the limits.
 final class RandomHistory {
   static final String[] CLIENTS = {"a", "b", "c", "d"};
   static final StoreLimits SMALL = new StoreLimits(12, 8_000, false, 5, 6, 20_000, 3, 5_000);
@@ -34,7 +35,7 @@ final class RandomHistory {
 
   private RandomHistory() {}
 
-  /// The next batch, for a state as it is.
+  /// Returns the next batch of commands for the given state.
   static List<Command> batch(Random random, State state, long now, boolean first)
       throws MalformedPacket {
     List<Command> batch = new ArrayList<>();
@@ -53,7 +54,8 @@ final class RandomHistory {
     return batch;
   }
 
-  /// The same with streams for replay. Their records depend on where batches end.
+  /// Like [#batch], but may add a command for replay streams. The records of streams depend on
+  /// where batches end.
   static List<Command> batchWithStreams(Random random, State state, long now, boolean first)
       throws MalformedPacket {
     List<Command> batch = batch(random, state, now, first);
@@ -83,10 +85,10 @@ final class RandomHistory {
     return new Command.WantReplayStreams("n" + random.nextInt(2), streams);
   }
 
-  /// A command as another node gets it.
+  /// Returns the command as another node would receive it, after encoding and decoding.
   static Command sent(Command command) {
     if (command instanceof Command.Fire || command instanceof Command.Sweep) {
-      return command; // each node has its own
+      return command; // each node generates these commands itself
     }
     var bytes = new ByteWriter(256);
     CommandCodec.write(bytes, command);
@@ -154,7 +156,7 @@ final class RandomHistory {
                   shared, queue, waiting.stream().mapToLong(QueueEntry::sequence).toArray());
           case 1 -> {
             byte[] payload = ("back " + random.nextInt(1_000)).getBytes(StandardCharsets.UTF_8);
-            // Of QoS 1 or 2: no other ever stood in the queue.
+            // Use QoS 1 or 2, because a queue never contains QoS 0 messages.
             var message = Message.of("t/1", payload, 1 + random.nextInt(2), false);
             yield new Command.PutBack(shared, List.of(message));
           }
@@ -228,7 +230,7 @@ final class RandomHistory {
         .toArray();
   }
 
-  /// The epoch of the claim that stands; -1 if none does.
+  /// Returns the epoch of the client's session, or -1 if the client has no session.
   private static long epochs(State state, String client) {
     StoredSession session = state.session(client);
     return session == null ? -1 : session.epoch;

@@ -4,7 +4,7 @@ import io.relais.protocol.SubscriptionFilter;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Writes down what the applier did.
+/// Records the effects that the applier produces.
 final class RecordedEffects implements Effects {
   final List<String> queued = new ArrayList<>();
   final List<String> offered = new ArrayList<>();
@@ -12,7 +12,7 @@ final class RecordedEffects implements Effects {
   final List<String> dropped = new ArrayList<>();
   final List<Message> published = new ArrayList<>();
   final List<String> ended = new ArrayList<>();
-  final List<Long> taken = new ArrayList<>(); // epochs
+  final List<Long> taken = new ArrayList<>(); // the epochs passed to taken()
 
   @Override
   public void queued(String clientId, long epoch, QueueEntry entry) {

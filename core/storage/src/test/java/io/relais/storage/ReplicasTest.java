@@ -20,8 +20,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Nodes that apply the same batches have the same records, all of them, also a node that begins
-/// again at an old checkpoint.
+/// Tests that nodes that apply the same batches have identical records, even if a node restarts
+/// from an old checkpoint.
 @Tag("modules")
 class ReplicasTest {
   private static final int REPLICAS = 3;
@@ -74,7 +74,8 @@ class ReplicasTest {
             RandomHistory.batchWithStreams(random, replicas.getFirst().state, now, i == 0).stream()
                 .filter(c -> !(c instanceof Command.Fire) && !(c instanceof Command.Sweep))
                 .toList();
-        replicas.getFirst().state.postpone(); // what was due for the history is still to be done
+        // generating the batch only read the due work, so it is still pending
+        replicas.getFirst().state.postpone();
         var entry = new Entry(now, commands);
         log.add(entry);
         replicas.forEach(replica -> replica.apply(entry));
@@ -117,8 +118,8 @@ class ReplicasTest {
     return to;
   }
 
-  /// Where the head of a queue is may be known less exactly after a start; what is read is the
-  /// same.
+  /// Returns a queue's record without the head position. After a restart, a node may know the head
+  /// less exactly, but it still reads the same entries.
   private static byte[] withoutHead(Cursor queue) {
     var record = new ByteReader(queue.value());
     record.variable();

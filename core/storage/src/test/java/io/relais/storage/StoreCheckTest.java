@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Each record of a store is damaged, one by one.
+/// Tests [StoreCheck] by damaging the records of a store one at a time.
 class StoreCheckTest {
   private static final long NOW = 1_000_000;
 
@@ -84,7 +84,8 @@ class StoreCheckTest {
     return keys;
   }
 
-  /// With the head that is there, which each batch writes anew.
+  /// Returns a new write batch that contains the current head record, because every batch rewrites
+  /// the head.
   private Writes writes() {
     var writes = new Writes();
     byte[] head = tables.get(Keys.first(Keys.META));
@@ -124,7 +125,8 @@ class StoreCheckTest {
     assertThat(report.users()).isEqualTo(1);
   }
 
-  /// Nodes, users, QoS 2 ids and origins: nothing else says that they should be there.
+  /// The tables of nodes, users, QoS 2 packet IDs and origins are not tested, because no other
+  /// record shows that their records should exist.
   @ParameterizedTest
   @ValueSource(chars = {'m', 's', 'b', 'e', 'h', 'q', 'g', 'p', 'c', 'r', 'y', 'd'})
   void each_record_that_is_missing_is_found_where_another_tells_of_it(char table) {

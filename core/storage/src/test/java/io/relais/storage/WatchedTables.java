@@ -9,10 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Other tables, and what is asked of them.
+/// A wrapper around [Tables] that records how the tables are accessed.
 final class WatchedTables implements Tables {
   private final Tables tables;
-  int steps; // that cursors made
+  int steps; // the number of next() and seek() calls on all cursors
   final List<Reach> cursors = new ArrayList<>();
   Runnable afterWrite = () -> {};
 
@@ -20,7 +20,8 @@ final class WatchedTables implements Tables {
     this.tables = tables;
   }
 
-  /// Where a cursor may look, at records that are there and at what is left of others.
+  /// The key range that a cursor may scan, which covers both live records and the remains of
+  /// deleted records.
   record Reach(byte[] from, byte[] below) {
     boolean has(byte[] key) {
       return Arrays.compareUnsigned(from, key) <= 0 && Arrays.compareUnsigned(key, below) < 0;

@@ -17,8 +17,9 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// Wherever the process ends, the tables hold the first commands, each whole, and nothing of the
-/// others: after every single write they are what they are if each command is written by itself.
+/// Tests that commands are written atomically. Whenever the process exits, the tables contain a
+/// prefix of the commands, each complete, and nothing of the later commands. After every write, the
+/// tables must equal those of a model that writes each command separately.
 class WholeCommandsTest {
 
   @Test
@@ -31,7 +32,7 @@ class WholeCommandsTest {
       State state = State.open(tables, new RecordedEffects(), restored -> {});
       var modelTables = new HeapTables();
       State model = State.open(modelTables, new RecordedEffects(), restored -> {});
-      Map<Long, Map<String, String>> expected = new HashMap<>(); // by position
+      Map<Long, Map<String, String>> expected = new HashMap<>(); // keyed by position
       long now = 1_000_000;
       for (int i = 0; i < 40; i++) {
         now += random.nextInt(4_000);
@@ -63,7 +64,7 @@ class WholeCommandsTest {
     }
   }
 
-  /// Nodes that apply the same commands need not end their batches at the same places.
+  /// Nodes that apply the same commands may end their batches at different points.
   @Test
   void the_state_does_not_depend_on_where_batches_end() throws MalformedPacket {
     for (int seed = 0; seed < 200; seed++) {
@@ -101,7 +102,8 @@ class WholeCommandsTest {
 
     assertThat(written).hasSize(2);
     for (Map<String, String> records : written) {
-      assertThat(records).hasSize(1 + (int) position(records)); // the head, and a message for each
+      // the head record, plus one message per command
+      assertThat(records).hasSize(1 + (int) position(records));
     }
   }
 
@@ -111,7 +113,8 @@ class WholeCommandsTest {
     return new ByteReader(HexFormat.of().parseHex(records.get(META))).u8();
   }
 
-  /// All records, but for what says when they were written and synced.
+  /// Returns all records, with the synced position and the wall-clock time in the head record set
+  /// to zero.
   private static Map<String, String> records(Tables tables) {
     Map<String, String> records = new TreeMap<>();
     try (Cursor cursor = tables.cursor(new byte[0], new byte[] {(byte) 255})) {

@@ -11,8 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The topic of a will that the server has put off ends as it would with the will on time.
-/// [WillTopics] gets its events through the commands of a [State].
+/// Tests that, when the server postpones a will, the will's topic ends up in the same state as if
+/// the will had been published on time. The tests drive [WillTopics] through the commands of a
+/// [State].
 class WillTopicsTest {
   private final HeapTables tables = new HeapTables();
   private final RecordedEffects effects = new RecordedEffects();
@@ -44,7 +45,8 @@ class WillTopicsTest {
             Message.of(topic, payload.getBytes(UTF_8), 1, retain), "new", 0, 0, List.of()));
   }
 
-  /// All that were published, after a restart and a minute.
+  /// Restarts the state, lets a minute pass, and returns the payloads of all messages that the
+  /// store has published.
   private List<String> wills() {
     state = State.open(tables, effects, _ -> {});
     now += 60_000;

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Nothing gets around an authorizer, and its failure loses nothing.
+/// Tests that nothing bypasses an authorizer, and that no data is lost when an authorizer fails.
 class DecisionsTest {
   @RegisterExtension final Running running = new Running();
   private volatile String failing = "";
@@ -79,7 +79,8 @@ class DecisionsTest {
     broker.publish(Message.of(topic, payload).withQos(1));
   }
 
-  /// Queued messages keep their order, so nothing has come if this one is the first.
+  /// Asserts that `bob` receives only his own message. Queued messages keep their order, so if his
+  /// own message arrives first, no other message was queued for him.
   private void assertGetsOnlyItsOwn(MqttSocket bob) {
     bob.subscribe("bob/#", 1);
     publish("ann/new", "secret");
@@ -219,6 +220,6 @@ class DecisionsTest {
 
     MqttSocket late = connect("late", "ann").subscribe("$sparkplug/#", 0);
 
-    assertThat(late.receive().topic()).endsWith("/ann"); // they come in the order of their topics
+    assertThat(late.receive().topic()).endsWith("/ann"); // retained messages arrive in topic order
   }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Authenticators, authorizers and interceptors, as clients meet them.
+/// Tests authenticators, authorizers and interceptors from a client's point of view.
 class ExtensionsTest {
   @RegisterExtension final Running running = new Running();
 
@@ -219,7 +219,7 @@ class ExtensionsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"error", "null", "hang", "wildcard", "reserved", "large"})
-  @SuppressWarnings("NullAway") // a plugin need not obey it
+  @SuppressWarnings("NullAway") // a plugin can return null despite the annotations
   void an_interceptor_that_fails_disconnects_and_holds_up_nobody_else(String fault) {
     var never = new CountDownLatch(1);
     running.start(

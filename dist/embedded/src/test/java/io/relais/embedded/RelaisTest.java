@@ -278,7 +278,8 @@ class RelaisTest {
 
   @Test
   void it_leaves_the_properties_of_the_jvm_and_no_thread_behind() {
-    var _ = ZoneId.systemDefault(); // the JDK then sets user.timezone
+    // makes the JDK set user.timezone before the properties are copied
+    var _ = ZoneId.systemDefault();
     var properties = new HashMap<>(System.getProperties());
     Set<Thread> before = Thread.getAllStackTraces().keySet();
     Relais broker =

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// Brokers and clients that end with a test.
+/// Starts brokers and opens clients for a test, and closes them when the test ends.
 final class Running implements AfterEachCallback {
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private @Nullable Clients clients;
@@ -33,7 +33,7 @@ final class Running implements AfterEachCallback {
     return broker;
   }
 
-  /// A socket to the broker that started last.
+  /// Opens a socket to the most recently started broker.
   MqttSocket open() {
     return open(ProtocolVersion.MQTT_5);
   }

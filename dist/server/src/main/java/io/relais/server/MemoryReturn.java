@@ -6,16 +6,16 @@ import io.relais.broker.count.Counter;
 import io.relais.storage.StateSizes;
 import java.util.concurrent.TimeUnit;
 
-/// Returns memory to the system after a load. The garbage collector only does this when it collects
-/// the whole heap, but it does not run while the program is idle. So this class starts it in the
-/// first quiet moment after a load.
+/// Returns memory to the operating system after a period of load. The garbage collector does this
+/// only in a full collection, and it does not run while the program is idle. So this class triggers
+/// a collection as soon as the node is quiet again.
 ///
-/// Owner: its own thread. Limits: it runs at most once in [#PERIOD_SECONDS], only if no messages
-/// arrive, and only if it can return [#GROWN_BYTES_MIN] or more. It does not run if more than
-/// [#LIVE_BYTES_MAX] are in use, because the pause would be too long.
+/// Owner: its own thread. Limits: it collects at most once every [#PERIOD_SECONDS] seconds, only if
+/// there is almost no traffic, and only if it may return [#GROWN_BYTES_MIN] or more. It does not
+/// collect if more than [#LIVE_BYTES_MAX] are in use, because the pause would be too long.
 final class MemoryReturn {
   private static final int PERIOD_SECONDS = 10;
-  private static final long QUIET_PACKETS_MAX = 5_000; // in a period
+  private static final long QUIET_PACKETS_MAX = 5_000; // per period
   private static final long GROWN_BYTES_MIN = 32L << 20;
   private static final long LIVE_BYTES_MAX = 256L << 20;
   private static final long CONNECTION_BYTES = 3_000;
@@ -30,7 +30,7 @@ final class MemoryReturn {
     this.stored = broker.store().sizes();
   }
 
-  /// Starts the thread. Interrupt it to end it.
+  /// Starts the thread. Interrupt the thread to stop it.
   static Thread start(Administration broker) {
     return Thread.ofPlatform().daemon().name("relais-memory").start(new MemoryReturn(broker)::run);
   }

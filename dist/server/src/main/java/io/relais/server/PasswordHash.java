@@ -7,15 +7,15 @@ import io.relais.broker.access.Passwords;
 public final class PasswordHash {
   private PasswordHash() {}
 
-  /// Takes several ten milliseconds on purpose.
+  /// Hashes a password. This deliberately takes tens of milliseconds.
   ///
-  /// @param scram makes a SCRAM verifier instead of an Argon2id hash
+  /// @param scram whether to create a SCRAM verifier instead of an Argon2id hash
   public static String of(String password, boolean scram) {
     return Passwords.hash(password, scram);
   }
 
-  /// PBKDF2 with SHA-512, which mosquitto reads too. It protects only passwords that nobody can
-  /// guess.
+  /// Hashes a password with PBKDF2 and SHA-512, a format that mosquitto can read too. This is safe
+  /// only for passwords that cannot be guessed.
   public static String quickOf(String password) {
     return HashAlgorithm.SHA512_PBKDF2.hash(password);
   }

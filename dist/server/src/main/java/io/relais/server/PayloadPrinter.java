@@ -22,13 +22,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The decoder of the data rules, for a client that prints messages.
+/// Decodes payloads in the same way as data rules do, for a client that prints messages.
 ///
-/// Owner: one thread at a time. Limits: remembers Sparkplug births up to [#BIRTH_CHARS_MAX].
+/// Owner: one thread at a time. Limits: caches Sparkplug births up to a total of [#BIRTH_CHARS_MAX]
+/// characters.
 public final class PayloadPrinter {
   private static final long BIRTH_CHARS_MAX = 32 << 20;
 
-  /// What precedes the topic of a birth in its retained copy. The group is a tenant's mount point.
+  /// Matches the topic prefix of the retained copy of a Sparkplug birth. The capturing group is a
+  /// tenant's mount point.
   private static final Pattern CERTIFICATE =
       Pattern.compile(
           "(?:"
@@ -40,9 +42,10 @@ public final class PayloadPrinter {
   private final LinkedHashMap<String, String> births = new LinkedHashMap<>();
   private long birthChars;
 
-  /// @param format as in a rule
-  /// @param proto the text of a `.proto` file
-  /// @throws IllegalArgumentException if that is wrong, with the end of a sentence
+  /// @param format the name of the payload format, as in a data rule
+  /// @param proto the contents of a `.proto` file
+  /// @throws IllegalArgumentException if the `.proto` file is invalid. The message is the end of a
+  ///   sentence, whose beginning the caller supplies
   public PayloadPrinter(String format, @Nullable String proto, @Nullable String protoMessage) {
     decoder =
         new Decoder(
@@ -51,7 +54,8 @@ public final class PayloadPrinter {
             new PayloadSettings(Duration.ofSeconds(1)));
   }
 
-  /// Learns from a message if it is a Sparkplug birth, or the retained copy of one.
+  /// Remembers the message if it is a Sparkplug birth or the retained copy of one, so that later
+  /// messages can be decoded.
   public void see(String topic, byte[] payload) {
     Matcher certificate = CERTIFICATE.matcher(topic);
     String original = certificate.lookingAt() ? certificate.replaceFirst("$1") : topic;

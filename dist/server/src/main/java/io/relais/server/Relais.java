@@ -29,11 +29,11 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A node that has its process to itself: it has all built-in plugins and the admin listener, sets
-/// the levels of the log, and returns unused memory to the system. The `relais` command runs it. To
-/// run a broker beside other code, use `io.relais:relais-embedded`.
+/// A node that runs in a process of its own. It has all built-in plugins and the admin listener,
+/// sets the log levels, and returns unused memory to the operating system. The `relais` command
+/// runs it. To run a broker inside another application, use `io.relais:relais-embedded`.
 ///
-/// Owner: the caller that started it, who must close it.
+/// Owner: the caller that started the node, which must also close it.
 public final class Relais implements AutoCloseable {
   static {
     ServerDefaults.applyToProcess(); // before a cluster or a webhook uses TLS
@@ -41,14 +41,14 @@ public final class Relais implements AutoCloseable {
 
   /// An open listener.
   ///
-  /// @param address with the actual port, even if port 0 was configured
+  /// @param address the bound address, with the actual port even if port 0 was configured
   /// @param connections the number of open connections
   public record Serving(
       ListenerConfiguration listener,
       SocketAddress address,
       int connections,
       @Nullable Certificate certificate) {
-    /// As in release 5b12257.
+    /// The constructor of release 5b12257, kept for compatibility.
     public Serving(ListenerConfiguration listener, SocketAddress address, int connections) {
       this(listener, address, connections, null);
     }
@@ -56,9 +56,9 @@ public final class Relais implements AutoCloseable {
 
   /// What a program can add when it embeds a node. The `relais` command uses [#NONE].
   ///
-  /// @param sources are asked before the configured ones
-  /// @param policy what clients may do, besides the access rules
-  /// @param log a log that several nodes share; null: this is a single node
+  /// @param sources authentication sources that are queried before the configured ones
+  /// @param policy controls what clients may do, in addition to the access rules
+  /// @param log a log that several nodes share, or null for a single node
   public record Extensions(
       List<AuthenticationSource> sources, Policy policy, ReplicatedLog.@Nullable Source log) {
     public static final Extensions NONE = new Extensions(List.of(), Policy.OPEN);
@@ -84,8 +84,8 @@ public final class Relais implements AutoCloseable {
     this.memory = MemoryReturn.start(node.broker().administration());
   }
 
-  /// Whether the process must stop without [#close], because the log of the cluster failed. In a
-  /// process that continues, it would destroy its record of votes.
+  /// Whether the process must exit at once, without [#close], because the cluster's log has failed.
+  /// If the process kept running, the log would destroy its record of votes.
   public static boolean isUrgent(Throwable failure) {
     return failure instanceof LogException;
   }
@@ -97,10 +97,11 @@ public final class Relais implements AutoCloseable {
 
   /// Starts a node and opens its listeners.
   ///
-  /// @param given values that override those that were set with the API
+  /// @param given the loaded configuration, whose values override those set through the API
   /// @param failed called if the store fails, or the node is removed from its cluster. The process
-  ///   must then end
-  /// @throws IOException with the address or file that causes the problem. Then nothing is running
+  ///   must then exit
+  /// @throws IOException with the address or file that causes the problem. Nothing is left running
+  ///   in that case
   public static Relais start(
       Loaded given, Extensions extensions, String version, Consumer<Throwable> failed)
       throws IOException {
@@ -122,18 +123,18 @@ public final class Relais implements AutoCloseable {
                 _ -> {})));
   }
 
-  /// Reads the configuration again, and applies the changes that need no restart. If there are
-  /// errors, it only logs them. Any thread that may wait.
+  /// Reads the configuration again, and applies the changes that need no restart. Errors are only
+  /// logged. May be called from any thread, and may block.
   public void reload() {
     node.reload();
   }
 
-  /// Why the last reload has failed, or null.
+  /// Why the last reload failed, or null if it did not fail.
   public @Nullable String reloadProblem() {
     return node.reloads().problem();
   }
 
-  /// Whether new clients should come to this node, as `/health/ready` tells it.
+  /// Whether the node is ready for new clients, as reported by `/health/ready`.
   public boolean isReady() {
     return admin.isReady();
   }
@@ -149,12 +150,13 @@ public final class Relais implements AutoCloseable {
     return admin.firstSignIn();
   }
 
-  /// The configuration, including what the API has changed.
+  /// The configuration, including changes made through the API.
   public Configuration configuration() {
     return node.configuration();
   }
 
-  /// The file with the generated first password of `admin`; null: there is none.
+  /// The file that contains the generated initial password of the `admin` user, or null if there is
+  /// none.
   public @Nullable Path firstPasswordFile() {
     Path file = configuration().data().resolve(AdminServer.PASSWORD_FILE).toAbsolutePath();
     return configuration().store() == StoreKind.DISK && Files.exists(file) ? file : null;
@@ -181,8 +183,8 @@ public final class Relais implements AutoCloseable {
     return node.broker();
   }
 
-  /// Disconnects the clients and stops. A node of a cluster drains first. This takes a few seconds
-  /// at most.
+  /// Disconnects the clients and stops the node. A cluster node drains first. This takes a few
+  /// seconds at most.
   @Override
   public void close() {
     memory.interrupt();

@@ -10,10 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PayloadPrinterTest {
-  /// The metric "rpm" with the alias 7 and the type Int32.
+  /// A Sparkplug birth payload that declares the metric "rpm" with alias 7 and type Int32.
   private static final byte[] BIRTH = HexFormat.of().parseHex("12090a0372706d10072003");
 
-  /// The alias 7 with the value 200.
+  /// A Sparkplug data payload that sets alias 7 to the value 200.
   private static final byte[] DATA = HexFormat.of().parseHex("1205100750c801");
 
   private final PayloadPrinter printer = new PayloadPrinter("auto", null, null);

@@ -42,7 +42,10 @@ class StarterTest {
             new InetSocketAddress(InetAddress.getLoopbackAddress(), broker.port())));
   }
 
-  /// @param bean is made after the broker, and closed before it
+  /// Runs a Spring application with the broker.
+  ///
+  /// @param bean the factory for a bean that is created after the broker and closed before the
+  ///   broker
   private ConfigurableApplicationContext run(
       Function<Relais, AutoCloseable> bean, String... arguments) {
     var application = new SpringApplication(RelaisAutoConfiguration.class);

@@ -36,7 +36,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.awaitility.core.ConditionFactory;
 
-/// The stores of three members in this JVM, with real files, Ratis and connections, but no broker.
+/// Runs the stores of three cluster members in this JVM, with real files, Ratis and network
+/// connections, but without a broker.
 ///
 /// Owner: the test's thread.
 public final class StoreCluster implements AutoCloseable {
@@ -66,17 +67,18 @@ public final class StoreCluster implements AutoCloseable {
     }
   }
 
-  /// Why running nodes have asked to stop.
+  /// The fatal failure that each running node has reported, keyed by node name.
   public final Map<String, Throwable> failures = new ConcurrentHashMap<>();
 
-  /// The log that each node has opened last.
+  /// The log that each node opened most recently, keyed by node name.
   public final Map<String, Consensus.Log> logs = new ConcurrentHashMap<>();
 
   private final Path home;
   private final Map<String, InetSocketAddress> addresses = new TreeMap<>();
   private final Map<String, Run> runs = new ConcurrentHashMap<>();
 
-  /// Existing members get new ports, so that copies of a cluster can run side by side.
+  /// Creates a cluster in `home`. Members that already have data there get new ports, so that
+  /// copies of a cluster can run side by side.
   public StoreCluster(Path home) throws IOException {
     this.home = home;
     for (String name : ALL) {
@@ -105,7 +107,9 @@ public final class StoreCluster implements AutoCloseable {
     List.of(names).forEach(this::store);
   }
 
-  /// @param listed the members in its configuration
+  /// Starts a node in the background, without waiting for it.
+  ///
+  /// @param listed the members that the node's configuration lists
   public void launch(String name, String... listed) {
     Map<String, InetSocketAddress> configured = new TreeMap<>(addresses);
     configured.keySet().retainAll(List.of(listed));
@@ -139,7 +143,7 @@ public final class StoreCluster implements AutoCloseable {
     return requireNonNull(runs.get(name)).store;
   }
 
-  /// Waits until the node is ready.
+  /// Waits until the node is ready, and returns its store.
   public Store store(String name) {
     assertThat(startOf(name)).as("the start of " + name).succeedsWithin(TIMEOUT);
     return startOf(name).resultNow();
@@ -157,7 +161,8 @@ public final class StoreCluster implements AutoCloseable {
     }
   }
 
-  /// Stores a retained message that needs a blob file, and that no start reads.
+  /// Stores a retained message that is large enough to need a blob file. A node does not read this
+  /// message at startup.
   public static void writeHugeMessage(Store store) {
     Message message = Message.of("image", new byte[2 << 20], 1, true);
     assertThat(submit(store, new Command.Append(message, "", 0, 0, List.of(), 0)))

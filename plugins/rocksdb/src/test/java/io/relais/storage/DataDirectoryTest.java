@@ -34,7 +34,8 @@ class DataDirectoryTest {
     assertThat(format).hasContent("relais store format " + DataDirectory.FORMAT);
   }
 
-  /// The node may join a cluster whose upgrade is not finalized.
+  /// A new directory gets the previous format, because the node may join a cluster whose upgrade is
+  /// not finalized.
   @Test
   void a_directory_is_made_with_the_previous_format_and_found_again() throws IOException {
     Path path = folder.resolve("new/data");

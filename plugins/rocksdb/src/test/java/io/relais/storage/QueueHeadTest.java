@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The head of a long queue is found in as few steps as that of a short one, also after as many
-/// deletions.
+/// Tests that finding the head of a long queue takes as few cursor steps as for a short queue, even
+/// after almost all of its entries have been deleted.
 class QueueHeadTest {
   private static final int MESSAGES = 100_000;
   private static final int PAGE = 10;

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A state that is opened again and again behaves like one that never was: random histories, in
-/// batches, on both at once.
+/// Tests that a state that is reopened repeatedly behaves like a state that is never reopened. Both
+/// states get the same batches of random commands.
 @Tag("modules")
 class RestartTest {
   @Test
@@ -115,9 +115,9 @@ class RestartTest {
     return outcomes;
   }
 
-  /// Messages have no equality of their own.
+  /// Converts an outcome to a string for comparison, because messages do not implement `equals`.
   private static Object text(Outcome outcome) {
-    if (outcome instanceof Outcome.Claimed claimed) { // of subscriptions the order is left open
+    if (outcome instanceof Outcome.Claimed claimed) { // the order of subscriptions is unspecified
       List<String> subscriptions =
           claimed.subscriptions().stream().map(StoredSubscription::toString).sorted().toList();
       return "%d %s %s %d %d %d %s"

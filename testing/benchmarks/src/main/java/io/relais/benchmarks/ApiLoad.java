@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// `testing/benchmarks/api`: how long an operator's calls take beside many sessions, and what
-/// log-ins whose passwords are hashed do to messages.
+/// The `testing/benchmarks/api` benchmark. It measures how long an operator's API requests take
+/// while the node has many sessions, and how logins with password hashing affect message latency.
 ///
 /// Owner: the main thread.
 final class ApiLoad {
@@ -36,7 +36,7 @@ final class ApiLoad {
       Ends with 0; 1 if something failed; 2 if the command line is wrong.
       """;
 
-  private static final int VISITORS = 8; // that log in, one time after another
+  private static final int VISITORS = 8; // clients that log in repeatedly
 
   record Asked(int stored, int connected, int rounds, double seconds, double warmSeconds) {
     static Asked parse(List<String> words) {
@@ -158,7 +158,7 @@ final class ApiLoad {
                 List.of(
                     List.of("nothing", "0", spread(quiet50), spread(quiet)),
                     List.of(
-                        VISITORS + " clients that log in", // one after another
+                        VISITORS + " clients that log in", // each logs in repeatedly
                         spread(logIns),
                         spread(busy50),
                         spread(busy))),

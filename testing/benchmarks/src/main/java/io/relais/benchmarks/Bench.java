@@ -21,15 +21,17 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The repository as seen from here: its brokers by name, the generator, and a place for what runs
-/// leave.
+/// Gives the benchmarks access to the repository: brokers by name, the load generator, and
+/// directories for the output of runs.
 record Bench(Path root, Children children) {
-  /// The first use of Relais builds it.
+  /// The timeout for a broker's version command. It is long because the first use of Relais builds
+  /// it.
   private static final int VERSION_SECONDS = 900;
 
   static final String WITHOUT_CACHE = "relais-no-cache";
 
-  /// Twenty rules that speak of other topics, and then one that allows everything.
+  /// Twenty access rules for topics that the load does not use, followed by one rule that allows
+  /// everything.
   private static final List<String> RULES =
       Stream.concat(
               IntStream.range(0, 20)
@@ -42,7 +44,7 @@ record Bench(Path root, Children children) {
               Stream.of("authorization.rules.20.effect=allow", "authorization.rules.20.filter=#"))
           .toList();
 
-  /// All that `testing/benchmarks/run` can put under load side by side.
+  /// The names of all brokers that `testing/benchmarks/run` can compare side by side.
   static final List<String> SIDE_BY_SIDE =
       List.of(
           "relais",
@@ -81,11 +83,12 @@ record Bench(Path root, Children children) {
     };
   }
 
-  /// A broker that stores, what it promises by an acknowledgement, and how many messages it leaves
-  /// unacknowledged toward one client.
+  /// A broker that stores messages, with descriptions of what its acknowledgement guarantees and of
+  /// how many unacknowledged messages it sends to one client.
   record Storing(Launched broker, String promise, String window) {}
 
-  /// With limits that hold what the measurements of `testing/benchmarks/durability` queue.
+  /// Returns a broker that stores messages, with limits high enough for the messages that
+  /// `testing/benchmarks/durability` queues.
   Storing storing(String name) {
     return switch (name) {
       case "relais" ->
@@ -110,10 +113,11 @@ record Bench(Path root, Children children) {
     };
   }
 
-  /// The same broker with the transport that a load needs.
+  /// Returns the broker, configured with the transport (WebSocket or TLS) that the load needs.
   Launched listening(Launched broker, Set<Need> needs) throws IOException, InterruptedException {
     if (needs.contains(Need.WEBSOCKET)) {
-      // mosquitto 2.0 keeps to the address only with socket_domain, and needs one other listener.
+      // mosquitto 2.0 binds to the given address only if socket_domain is set, and it needs one
+      // other listener.
       return broker.with(
           List.of("listeners.0.transport=websocket"),
           List.of("protocol websockets", "socket_domain ipv4", "listener 0 unused.socket"));
@@ -147,7 +151,7 @@ record Bench(Path root, Children children) {
     }
   }
 
-  /// One run of a scenario, with a broker that starts for it.
+  /// Runs a scenario once, starting the broker for this run.
   Outcome run(Scenario scenario, Broker broker, Generator generator, Path directory)
       throws InterruptedException {
     Path results = directory.resolveSibling(directory.getFileName() + ".load");
@@ -167,7 +171,8 @@ record Bench(Path root, Children children) {
     return Path.of(System.getProperty("java.home"), "bin", "java");
   }
 
-  /// Where `load/peers/prepare.sh` put a peer of Maven Central.
+  /// Returns the directory in which `load/peers/prepare.sh` put a peer broker that it fetched from
+  /// Maven Central.
   private Path fetched(String peer) {
     Path classes = root.resolve("testing/benchmarks/target/peers").resolve(peer);
     if (!Files.isReadable(classes.resolve("classpath"))) {
@@ -213,7 +218,7 @@ record Bench(Path root, Children children) {
     return new Generator(executable, seconds, warmSeconds, spare, pinning, children);
   }
 
-  /// A directory that is kept, below `testing/benchmarks/target/runs`.
+  /// Creates a directory under `testing/benchmarks/target/runs`, which is kept after the run.
   Path newRunDirectory() throws IOException {
     Path runs = root.resolve("testing/benchmarks/target/runs");
     Files.createDirectories(runs);

@@ -13,23 +13,26 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Something that is put under load. A further peer is one more record.
+/// A broker that the benchmarks put under load. To add another broker, add a record.
 sealed interface Broker {
   String name();
 
-  /// What it cannot do: scenarios that need it are left out for it.
+  /// Returns the features that this broker lacks. Scenarios that need any of them are skipped for
+  /// this broker.
   Set<Need> lacks();
 
-  /// A broker that the run starts and ends itself, afresh for every measurement.
+  /// A broker that the benchmark starts and stops itself, once for every measurement.
   sealed interface Launched extends Broker {
-    /// Prints its version on a line that matches; for Relais it also builds what a start needs.
+    /// Returns a command that prints the broker's version on a line that matches [#versionLine].
+    /// For Relais, the command also builds everything that a start needs.
     List<String> versionCommand();
 
     Pattern versionLine();
 
     Launch launch(Seat seat) throws IOException;
 
-    /// The same with more settings, if it is one of these two.
+    /// Returns a copy with additional settings if this broker is Relais or mosquitto, and otherwise
+    /// this broker.
     default Launched with(List<String> relaisSettings, List<String> mosquittoSettings) {
       if (this instanceof Relais relais) {
         return new Relais(
@@ -49,7 +52,8 @@ sealed interface Broker {
     }
   }
 
-  /// One that runs already; CPU and memory are measured only if its process is known.
+  /// A broker that is already running. Its CPU and memory use are measured only if its process ID
+  /// is known.
   record Existing(String name, String host, int port, OptionalLong pid) implements Broker {
     @Override
     public Set<Need> lacks() {
@@ -57,10 +61,11 @@ sealed interface Broker {
     }
   }
 
-  /// Where one start takes place: a directory of its own and ports that were free.
+  /// The resources for one start of a broker: its own directory, and ports that were free.
   record Seat(Path directory, int port, int adminPort) {}
 
-  /// How one start goes; the broker is ready once a line of its output matches.
+  /// The command and the environment that start a broker. The broker is ready once a line of its
+  /// output matches `ready`.
   record Launch(List<String> command, Map<String, String> environment, Pattern ready) {
     public Launch {
       command = List.copyOf(command);
@@ -68,7 +73,7 @@ sealed interface Broker {
     }
   }
 
-  /// Relais through its launcher, with the defaults that a user gets, but for `settings`.
+  /// Relais, started through its launcher, with the default configuration except for `settings`.
   record Relais(
       String name,
       Path launcher,
@@ -85,7 +90,8 @@ sealed interface Broker {
       this(name, launcher, settings, jvmOptions, Map.of());
     }
 
-    /// The same, whose first administrator `admin` has this password and need not choose another.
+    /// Returns a copy whose initial administrator, `admin`, has the given password and does not
+    /// have to change it.
     Relais administeredBy(String password) {
       return new Relais(
           name, launcher, settings, jvmOptions, Map.of("RELAIS_ADMIN_PASSWORD", password));
@@ -111,8 +117,9 @@ sealed interface Broker {
       List<String> command = new ArrayList<>(List.of(launcher.toString(), "start"));
       List<String> all = new ArrayList<>();
       if (settings.stream().anyMatch(setting -> setting.startsWith("listeners.0."))) {
-        all.add("listeners.0.bind=127.0.0.1:" + seat.port()); // --listen would replace them
-        all.add("listeners.1.bind=127.0.0.1:0"); // its usual port may be taken
+        // --listen would replace the listener settings
+        all.add("listeners.0.bind=127.0.0.1:" + seat.port());
+        all.add("listeners.1.bind=127.0.0.1:0"); // this listener's default port may be in use
       } else {
         command.addAll(List.of("--listen", "tcp://127.0.0.1:" + seat.port()));
       }
@@ -127,12 +134,15 @@ sealed interface Broker {
     }
   }
 
-  /// Debian's mosquitto, with queues that do not drop; `settings` are further lines of its file.
+  /// Debian's mosquitto, with queues that never drop messages. `settings` holds additional lines
+  /// for its configuration file.
   record Mosquitto(String executable, List<String> settings) implements Launched {
-    /// In memory, with the window of the generator.
+    /// Settings that keep everything in memory, with the same in-flight window as the load
+    /// generator.
     static final List<String> IN_MEMORY = List.of("persistence false", "max_inflight_messages 100");
 
-    /// It stores at a stop, and every `autosave_interval` (half an hour) before that.
+    /// Settings for persistence. mosquitto then saves its data at shutdown, and after every
+    /// `autosave_interval` (half an hour).
     static final List<String> STORING =
         List.of("persistence true", "max_queued_bytes 0", "max_inflight_messages 65535");
 
@@ -194,8 +204,8 @@ sealed interface Broker {
 
   /// Debian's InfluxDB 1. It is not a broker, but it starts and stops like one.
   ///
-  /// @param compressesWhenIdle whether it compresses its log after two idle seconds, instead of ten
-  ///   minutes
+  /// @param compressesWhenIdle whether InfluxDB compresses its log after two idle seconds instead
+  ///   of ten minutes
   record Influx(boolean compressesWhenIdle) implements Launched {
     Influx() {
       this(true);
@@ -249,11 +259,12 @@ sealed interface Broker {
     }
   }
 
-  /// HiveMQ Community Edition through `load/peers/hivemq/HiveMqNode.java`, with the JVM's own
-  /// choice of heap and collector.
+  /// HiveMQ Community Edition, started through `load/peers/hivemq/HiveMqNode.java`, with the JVM's
+  /// default heap size and garbage collector.
   ///
-  /// @param classes what `load/peers/prepare.sh` compiled, beside the file `classpath`
-  /// @param persistence by its own words: `file` or `in-memory`
+  /// @param classes the directory with the classes that `load/peers/prepare.sh` compiled, and with
+  ///   the `classpath` file
+  /// @param persistence HiveMQ's persistence mode: `file` or `in-memory`
   record HiveMq(Path java, Path classes, String persistence) implements Launched {
     private static final List<String> OPENED =
         List.of("java.base/java.lang", "java.base/java.nio", "java.base/sun.nio.ch");
@@ -309,10 +320,11 @@ sealed interface Broker {
     }
   }
 
-  /// Moquette through `load/peers/moquette/MoquetteNode.java`, in memory, with the JVM's own choice
-  /// of heap and collector.
+  /// Moquette without persistence, started through `load/peers/moquette/MoquetteNode.java`, with
+  /// the JVM's default heap size and garbage collector.
   ///
-  /// @param classes what `load/peers/prepare.sh` compiled, beside the file `classpath`
+  /// @param classes the directory with the classes that `load/peers/prepare.sh` compiled, and with
+  ///   the `classpath` file
   record Moquette(Path java, Path classes) implements Launched {
     @Override
     public String name() {
@@ -358,8 +370,8 @@ sealed interface Broker {
     }
   }
 
-  /// Debian's NATS with its MQTT listener. QoS 1, sessions and retained messages go through its
-  /// JetStream, which has files only.
+  /// Debian's NATS with its MQTT listener. QoS 1, sessions and retained messages go through
+  /// JetStream, which stores them only in files.
   record Nats(String executable) implements Launched {
     @Override
     public String name() {
@@ -385,8 +397,8 @@ sealed interface Broker {
     @Override
     public Launch launch(Seat seat) throws IOException {
       Path configuration = seat.directory().resolve("nats.conf");
-      // The sum over the subscriptions of a session, doubled for those that end with `#`, must not
-      // pass 65535.
+      // The sum of max_ack_pending over all subscriptions of a session must not exceed 65535.
+      // Subscriptions that end with `#` count twice.
       Files.writeString(
           configuration,
           """
@@ -416,11 +428,11 @@ sealed interface Broker {
     }
   }
 
-  /// A node of RabbitMQ 4 with quorum queues. It has the name of its directory.
+  /// A RabbitMQ 4 node with quorum queues. The node is named after its directory.
   ///
-  /// @param server the script `rabbitmq-server`
-  /// @param members the names of all nodes of its cluster
-  /// @param epmdPort where Erlang's port mapper listens, through which the nodes find each other
+  /// @param server the `rabbitmq-server` script
+  /// @param members the names of all nodes in the cluster
+  /// @param epmdPort the port of Erlang's port mapper, through which the nodes find each other
   record RabbitMq(Path server, List<String> members, int epmdPort) implements Launched {
     static RabbitMq onPath() throws IOException {
       for (String folder : System.getenv().getOrDefault("PATH", "").split(":", -1)) {
@@ -428,7 +440,8 @@ sealed interface Broker {
         if (Files.isExecutable(link)) {
           var found =
               new RabbitMq(link.toRealPath().resolveSibling("rabbitmq-server"), List.of(), 0);
-          // Debian's wrapper has none. It would run as the user of the system's service.
+          // Skip Debian's wrapper script, which has no plugins directory next to it. The wrapper
+          // would run RabbitMQ as the user of the system service.
           if (Files.isDirectory(found.plugins())) {
             return found;
           }
@@ -478,7 +491,8 @@ sealed interface Broker {
       Files.write(home.resolve("rabbitmq.conf"), settings);
       Files.writeString(home.resolve("plugins"), "[rabbitmq_mqtt].\n");
       Map<String, String> variables = new HashMap<>();
-      variables.put("HOME", String.valueOf(home.getParent())); // has the cookie of the cluster
+      // contains the cluster's Erlang cookie
+      variables.put("HOME", String.valueOf(home.getParent()));
       variables.put("ERL_EPMD_ADDRESS", "127.0.0.1");
       variables.put("ERL_EPMD_PORT", "" + epmdPort);
       variables.put("ERL_AFLAGS", "-start_epmd false -kernel inet_dist_use_interface {127,0,0,1}");
@@ -498,7 +512,8 @@ sealed interface Broker {
     }
   }
 
-  /// The relay of `load/Floor.java`: what the work costs in Java when a broker does nothing else.
+  /// The minimal relay in `load/Floor.java`, which shows what relaying costs in Java when a broker
+  /// does nothing else.
   record Floor(Path java, Path classes) implements Launched {
     @Override
     public String name() {
@@ -529,12 +544,13 @@ sealed interface Broker {
     }
   }
 
-  /// Of a peer that was fetched: its own class and the files of its libraries.
+  /// Returns the class path of a fetched peer broker: its compiled main class and its libraries.
   private static String classPath(Path classes) throws IOException {
     return classes + ":" + Files.readString(classes.resolve("classpath")).strip();
   }
 
-  /// The name of its file is all that tells its version.
+  /// Returns a command that prints the artifact's file name from the class path, because only that
+  /// name shows the version.
   private static List<String> inClassPath(Path classes, String artifact) {
     return List.of(
         "grep", "-o", artifact + "-[0-9.]*[0-9]", classes.resolve("classpath").toString());

@@ -7,18 +7,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/// A year of readings from the devices of one building, as line protocol. Each device has its own
-/// phase, and its times have jitter.
+/// Generates a year of readings from the devices of one building, as line protocol. Each device
+/// reports at its own offset within the period, and the timestamps have jitter.
 ///
 /// Owner: the main thread.
 final class BuildingYear {
   static final long DAY_MILLIS = 86_400_000;
   static final int DAYS = 365;
 
-  /// Not a round time, like the moment when someone opens a dashboard.
+  /// The end of the year of readings. It is deliberately not a round time, because people open
+  /// dashboards at arbitrary moments.
   static final long END_MILLIS = Instant.parse("2025-06-17T14:23:41.517Z").toEpochMilli();
 
-  /// With these periods, a year has ten million points.
+  /// The devices of the building. With these reporting periods, a year has ten million points.
   static final List<Devices> DEVICES =
       List.of(
           new Devices("grid", 1, 10),
@@ -41,14 +42,15 @@ final class BuildingYear {
   private final Map<String, Double> kilowattHours = new LinkedHashMap<>();
   private final double periodFactor;
 
-  /// @param points approximately. With fewer points, all devices report less often
+  /// @param points the approximate number of points in the year. With fewer points, all devices
+  ///   report less often
   BuildingYear(long points) {
     periodFactor = 1e7 / (double) points;
   }
 
-  /// Writes one day after another.
+  /// Writes the readings day by day.
   ///
-  /// @return the number of points of each measurement
+  /// @return the number of points for each measurement
   Map<String, Long> write(Destination destination) throws IOException, InterruptedException {
     Map<String, Long> counts = new LinkedHashMap<>();
     for (int day = 1; day <= DAYS; day++) {

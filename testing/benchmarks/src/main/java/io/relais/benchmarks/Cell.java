@@ -12,14 +12,18 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// All runs of one scenario against one broker, summed up: one row of the table.
+/// The summary of all runs of one scenario against one broker, shown as one row of the results
+/// table.
 ///
-/// One failed run makes the cell a failed one: it has no medians then and nobody is compared with
-/// it. What was lost and duplicated is the sum over all runs, failed ones included.
+/// If any run fails, the whole cell counts as failed: it has no medians and is excluded from
+/// comparisons. The counts of lost and duplicated messages are sums over all runs, including failed
+/// runs.
 ///
-/// @param runs 0: the broker was left out, and the notes say why
-/// @param rates of each run, in the order of the rounds; empty where one has none
-/// @param cpusMicros likewise
+/// @param runs the number of runs, or 0 if the broker was skipped, in which case `notes` gives the
+///   reason
+/// @param rates the rate of each run, in the order of the rounds, or empty if any run has no rate
+/// @param cpusMicros the CPU time per message of each run, in the order of the rounds, or empty if
+///   any run has no such figure
 record Cell(
     Scenario scenario,
     Phase phase,
@@ -41,7 +45,8 @@ record Cell(
     List<String> notes) {
   static final String AHEAD = "ahead of all";
 
-  /// Above this share of a processor the generator's thread, not the broker, sets the rate.
+  /// The CPU utilization of the generator's thread above which the generator, not the broker,
+  /// limits the rate.
   private static final double GENERATOR_BUSY = 0.95;
 
   Cell {
@@ -126,7 +131,8 @@ record Cell(
             .filter(OptionalDouble::isPresent)
             .map(OptionalDouble::getAsDouble)
             .toList();
-    // A median of some of the runs would hide the others.
+    // Return no values unless every run has one, because a median of only some runs would hide the
+    // others.
     return values.size() == reports.size() ? values : List.of();
   }
 
@@ -144,7 +150,7 @@ record Cell(
     return phase.label().isEmpty() ? scenario.name() : scenario.name() + " " + phase.label();
   }
 
-  /// What a broker without these cannot take part in.
+  /// Returns the cell for a broker that skips a scenario because it lacks the given features.
   static Cell leftOut(Scenario scenario, Phase phase, String broker, Set<Need> lacked) {
     String words = String.join(", ", lacked.stream().map(Need::words).toList());
     Optional<Spread> none = Optional.empty();
@@ -181,37 +187,41 @@ record Cell(
     return Spread.of(cpusMicros);
   }
 
-  /// The cell of another broker in the same row; a broker is not compared with itself.
+  /// Returns the cell of `broker` for the same scenario and phase as `cell`. Returns empty if there
+  /// is none, or if `cell` itself belongs to `broker`.
   static Optional<Cell> reference(List<Cell> cells, Cell cell, String broker) {
     return others(cells, cell).filter(other -> other.broker().equals(broker)).findFirst();
   }
 
-  /// The other brokers in the same row.
+  /// Returns the cells of the other brokers for the same scenario and phase.
   static Stream<Cell> others(List<Cell> cells, Cell cell) {
     return cells.stream()
         .filter(other -> other.row().equals(cell.row()))
         .filter(other -> !other.broker().equals(cell.broker()));
   }
 
-  /// Of each round's ratio of CPU time for each message to another cell's; less is better. Empty
-  /// where either failed or has no such figure.
+  /// Returns the spread of the per-round ratios of this cell's CPU time per message to that of
+  /// `reference`. Lower is better. Returns empty if either cell failed or has no CPU figures.
   Optional<Spread> cpuRatioTo(Cell reference) {
     return Spread.ofRatios(cpusMicros, reference.cpusMicros);
   }
 
-  /// Of each round's ratio of rates; more is better.
+  /// Returns the spread of the per-round ratios of this cell's rate to that of `reference`. Higher
+  /// is better.
   Optional<Spread> rateRatioTo(Cell reference) {
     return Spread.ofRatios(rates, reference.rates);
   }
 
-  /// Whether it is Relais, in one of its ways, or what is measured in its place.
+  /// Whether this cell's broker is a variant of Relais, or the running broker that `--against`
+  /// measures in its place.
   boolean isOurs() {
     return broker.startsWith("relais") || broker.equals("against");
   }
 
-  /// The peer that needs the least CPU for a message beside this one, if one needs less than this
-  /// one, by the medians of the rounds' ratios; else [#AHEAD]. Empty where there is nothing to
-  /// compare, and for the peers themselves. The floor does not count: it is no broker.
+  /// Returns the name of the peer broker that needs the least CPU per message, if it needs less
+  /// than this broker, and otherwise [#AHEAD]. The comparison uses the medians of the per-round
+  /// ratios. Returns empty if there is nothing to compare, or if this cell belongs to a peer. The
+  /// `floor` baseline is ignored, because it is not a broker.
   Optional<String> ahead(List<Cell> cells) {
     if (!isOurs()) {
       return Optional.empty();

@@ -2,8 +2,8 @@ package io.relais.benchmarks;
 
 import java.util.List;
 
-/// What the command line of `testing/benchmarks/cells` asks for. All of it is assumed, not
-/// measured.
+/// The command-line options of `testing/benchmarks/cells`. All values are assumptions, not
+/// measurements.
 record CellOptions(
     int clients,
     int cells,

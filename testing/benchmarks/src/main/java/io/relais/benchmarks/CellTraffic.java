@@ -3,9 +3,9 @@ package io.relais.benchmarks;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
-/// Where messages of QoS 1 for persistent sessions go. A message costs a cell one entry for each
-/// queue that it enters there. A link has a queue in the sending cell, as a bridge does, and
-/// carries a message once.
+/// Models the flow of QoS 1 messages for persistent sessions between cells (clusters). A message
+/// costs a cell one entry for each queue that the message enters in that cell. Like a bridge, a
+/// link between two cells has a queue in the sending cell and carries each message once.
 ///
 /// Owner: one thread.
 final class CellTraffic {
@@ -19,7 +19,7 @@ final class CellTraffic {
     links = new double[cells][cells];
   }
 
-  /// Lets `samples` calls of `message` stand for `perSecond` messages.
+  /// Calls `message` `samples` times, and scales the result to a rate of `perSecond` messages.
   static CellTraffic sample(
       int cells, double perSecond, int samples, Consumer<CellTraffic> message) {
     var traffic = new CellTraffic(cells, perSecond / samples);
@@ -29,7 +29,8 @@ final class CellTraffic {
     return traffic;
   }
 
-  /// Brings a message to a cell, which has this number of subscribers for it.
+  /// Records one message from cell `from` to cell `to`, which has `subscribers` subscribers for the
+  /// message.
   void send(int from, int to, int subscribers) {
     if (from != to) {
       entries[from] += weight;

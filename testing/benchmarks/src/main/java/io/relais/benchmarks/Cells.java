@@ -13,12 +13,12 @@ import java.util.function.Consumer;
 import java.util.function.IntUnaryOperator;
 
 /// `testing/benchmarks/cells`: simulates an installation of several clusters, for
-/// `docs/internals/scale.md`. What was measured is in [Cost]. What is assumed is in [CellOptions]
-/// and in the constants.
+/// `docs/internals/scale.md`. The measured inputs are in [Cost]. The assumptions are in
+/// [CellOptions] and in the constants of this class.
 ///
 /// Owner: the main thread.
 final class Cells {
-  // Assumed.
+  // These values are assumptions.
   private static final int NODES = 3;
   private static final int MODELS = 1000;
   private static final int KEEP_ALIVE_SECONDS = 60;
@@ -29,7 +29,7 @@ final class Cells {
   private static final int SUBSCRIPTIONS = 3;
   private static final int LEVELS = 3;
 
-  // How Relais behaves: docs/limits.md, docs/failures.md and docs/configuration.md.
+  // These values describe Relais. See docs/limits.md, docs/failures.md and docs/configuration.md.
   private static final int SESSION_BYTES =
       320 + NAME_BYTES + SUBSCRIPTIONS * (300 + 90 * LEVELS + NAME_BYTES);
   private static final double SESSIONS_SHARE_OF_HEAP = 0.4;
@@ -289,7 +289,8 @@ final class Cells {
     return byClient.home(random.nextInt(clients));
   }
 
-  /// The clients of a killed process notice at once. After a power cut, they notice by keep alive.
+  /// Simulates the reconnect storms after two failures. Clients notice a killed process at once,
+  /// but they notice a power cut only through the keep alive.
   private String storms() {
     int election = (int) Math.ceil(Cost.ELECTION_MILLIS.value() / 1000);
     int clientsPerCell = clients / cells;

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// The processes that a run has started, so that none outlives it: not after an error, not after
-/// Ctrl-C. What they stored goes with them.
+/// Tracks the child processes of a benchmark run, so that none outlives the run, even after an
+/// error or Ctrl-C. Their data directories are deleted too.
 ///
-/// Owner: any thread; its own lock guards it.
+/// Owner: any thread. The object's own lock guards its state.
 final class Children {
   private static final Duration TO_DIE = Duration.ofSeconds(5);
 
@@ -37,7 +37,7 @@ final class Children {
     return process;
   }
 
-  /// A directory that is deleted at the end of the run, if it is there then.
+  /// Registers a directory to be deleted at the end of the run, if it still exists then.
   synchronized void storeIn(Path directory) {
     if (keptDirectories.stream().noneMatch(directory::startsWith)) {
       stores.add(directory);
@@ -49,13 +49,14 @@ final class Children {
     keptDirectories.add(directory);
   }
 
-  /// Whether the whole run is coming to its end, which makes the death of a child no failure of it.
+  /// Whether the whole run is shutting down, in which case the exit of a child process is not a
+  /// failure.
   synchronized boolean isEnding() {
     return ending;
   }
 
-  /// Asks a process to end, and ends it by force where it has not after `timeout`; false in that
-  /// case.
+  /// Asks a process to exit, and kills it if it is still running after `timeout`. Returns false if
+  /// it had to be killed.
   boolean end(Process process, Duration timeout) throws InterruptedException {
     List<ProcessHandle> descendants = process.descendants().toList();
     process.destroy();
@@ -97,7 +98,7 @@ final class Children {
     }
   }
 
-  /// The run was told to end; nothing more is started.
+  /// Thrown when the run is shutting down, so that no more processes are started.
   static final class InterruptedRun extends RuntimeException {
     InterruptedRun() {
       super("the run is ending");

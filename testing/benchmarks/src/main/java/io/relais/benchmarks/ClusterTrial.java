@@ -12,17 +12,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// The loads with which two clusters of three nodes are compared. `testing/benchmarks/rabbitmq`
-/// runs them beside RabbitMQ.
+/// The loads that compare two clusters of three nodes. `testing/benchmarks/rabbitmq` runs them
+/// against Relais and RabbitMQ.
 ///
-/// @param messages for each offline session
+/// @param messages the number of messages for each offline session
 record ClusterTrial(
     Bench bench, List<String> parts, double seconds, double warmSeconds, int messages, int devices)
     implements Trial {
-  /// `returning` is last, because its many sessions would slow down the others.
+  /// The default parts. `returning` is last, because its many sessions would slow down the other
+  /// parts.
   static final List<String> PARTS = List.of("idle", "clean", "persistent", "stored", "returning");
 
-  /// With those that run only if they are named.
+  /// All parts, including those that run only when `--only` names them.
   static final List<String> ALL_PARTS =
       List.of("idle", "resting", "cold", "clean", "persistent", "stored", "returning");
 
@@ -83,7 +84,7 @@ record ClusterTrial(
               case "clean" -> oneAtATime(nodes, part, "");
               case "cold", "persistent" -> oneAtATime(nodes, part, " --persist");
               case "stored" -> stored(nodes);
-              // RabbitMQ makes a Raft group for each session, which takes long.
+              // RabbitMQ creates a Raft group for each session, which is slow.
               case "returning" ->
                   returning(nodes, broker instanceof RabbitMq ? devices / 10 : devices);
               default -> throw new IllegalArgumentException(part);
@@ -98,8 +99,9 @@ record ClusterTrial(
     aroundTheNodes(nodes, "warm-kept", " --persist", warmSeconds / 2);
   }
 
-  /// From each node to the next, so that it does not matter which one leads. Each pair has its own
-  /// topic, or sessions that were left behind would get its messages.
+  /// Sends messages from each node to the next, so that the result does not depend on which node is
+  /// the leader. Each pair of nodes has its own topic, because sessions left by earlier pairs would
+  /// otherwise receive its messages.
   private static List<LoadReport> aroundTheNodes(
       Nodes nodes, String topic, String options, double seconds)
       throws IOException, InterruptedException {

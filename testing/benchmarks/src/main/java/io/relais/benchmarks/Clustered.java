@@ -13,15 +13,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// `testing/benchmarks/cluster`: three nodes of one cluster on this machine. It measures their
-/// start, stored messages, messages between nodes, kills, and the API.
+/// `testing/benchmarks/cluster`: runs a cluster of three nodes on this machine. It measures
+/// startup, stored messages, messages between nodes, recovery from killed nodes, and the REST API.
 ///
 /// Owner: the main thread.
 final class Clustered {
   private static final int NODES = 3;
   private static final int WARM_SECONDS = 5;
 
-  /// How long a publisher goes on after a node was killed.
+  /// How long a client keeps publishing after a node was killed.
   private static final long WATCHED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final String USAGE =
@@ -35,7 +35,7 @@ final class Clustered {
         --save      also writes the output to testing/benchmarks/results/cluster.txt
       """;
 
-  /// `between` comes first. The other parts leave persistent sessions, which would get its
+  /// `between` runs first, because the other parts leave persistent sessions that would receive its
   /// messages.
   private static final List<String> PARTS = List.of("between", "stored", "kills", "return", "api");
 
@@ -45,7 +45,8 @@ final class Clustered {
 
   private record Load(String name, String options, String rate) {}
 
-  /// All messages are stored by all nodes, and synced by a majority, before they are acknowledged.
+  /// In these loads, each message is stored by all nodes, and synced by a majority, before it is
+  /// acknowledged.
   private static final List<Load> LOADS =
       List.of(
           new Load("online", "p2p -P 8 -w 500 --persist --acks", "recv_per_s"),
@@ -102,7 +103,7 @@ final class Clustered {
     return nodes.all().stream().map(node -> node.readyAfter().toMillis()).toList();
   }
 
-  // ---- what is measured
+  // ---- measurements
 
   private void measureStored(int seconds) throws IOException, InterruptedException {
     for (Load load : LOADS) {
@@ -137,7 +138,8 @@ final class Clustered {
             .text());
   }
 
-  /// Alternates between subscribers on the node of the publishers and on others.
+  /// Returns a table row that compares subscribers on the publishers' node with subscribers on the
+  /// nodes in `others`. The two cases run alternately.
   private List<String> compare(
       String title, String options, String figure, List<RunningBroker> others, int seconds)
       throws IOException, InterruptedException {
@@ -167,7 +169,8 @@ final class Clustered {
     System.out.println("longest wait for an acknowledgement after each kill, in ms: " + pauses);
   }
 
-  /// The last node dies, its clients move, and it returns after it has missed many messages.
+  /// Kills the last node and measures how long its clients take to move to the other nodes. Then
+  /// measures how long the node takes to restart after it has missed many messages.
   private void measureReturn() throws IOException, InterruptedException {
     try (var before = new Crowd(nodes.get(NODES - 1))) {
       before.connect(MOVING_CLIENTS);
@@ -208,7 +211,8 @@ final class Clustered {
             report.number(acks + "p99"));
   }
 
-  /// Kills a node while a client of another one publishes, and starts it again.
+  /// Kills a node while a client of another node publishes, and then restarts the killed node.
+  /// Returns the longest wait for an acknowledgement.
   private long pauseMillis(int node) throws IOException, InterruptedException {
     RunningBroker other = nodes.get(node + 1);
     long longest = 0;
@@ -231,7 +235,7 @@ final class Clustered {
     return TimeUnit.NANOSECONDS.toMillis(longest);
   }
 
-  /// A retained message, which every node must store.
+  /// Publishes a retained message, which every node must store, and waits for the PUBACK.
   private static void pulse(Socket socket, DataInputStream in) throws IOException {
     var packet = new ByteArrayOutputStream();
     packet.writeBytes(new byte[] {0x33, 11}); // QoS 1, retained

@@ -10,11 +10,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Two brokers in the same trials, in alternation, with a ratio and a [Verdict] for each figure.
+/// Runs the same trials against two brokers alternately, and reports a ratio and a [Verdict] for
+/// each figure.
 ///
 /// Owner: the main thread.
 final class Comparison {
-  /// Starts a broker, measures it, and ends it.
+  /// Starts a broker, measures it, and stops it.
   interface Trial {
     void run(Launched broker, Path directory, Consumer<Reading> readings)
         throws IOException, InterruptedException;
@@ -46,7 +47,7 @@ final class Comparison {
     this.theirs = theirs;
   }
 
-  /// Prints the results. A trial that fails does not end the others.
+  /// Runs the trials and prints the results. If a trial fails, the other trials still run.
   void measure(Bench bench, Map<String, Trial> trials, int rounds)
       throws IOException, InterruptedException {
     String versions =

@@ -1,8 +1,8 @@
 package io.relais.benchmarks;
 
-/// Every measurement that `testing/benchmarks/cells` uses. All come from machines with two
-/// processors, which the nodes shared with the load generator. A test finds each figure in its
-/// source.
+/// The measurements that `testing/benchmarks/cells` uses. All come from machines with two
+/// processors, which the nodes shared with the load generator. A test checks that each figure
+/// appears in its source file.
 enum Cost {
   LOG_RATE("73,146", " messages/s", "stored by a cluster", "cluster.txt"),
   ACK_MICROS("18,743", " us", "until PUBACK at that rate", "cluster.txt"),
@@ -20,8 +20,8 @@ enum Cost {
   private final String meaning;
   private final String file;
 
-  /// @param figure as the source writes it
-  /// @param unit what follows the figure in the source
+  /// @param figure the number, exactly as it is written in the source file
+  /// @param unit the text that follows the number in the source file
   Cost(String figure, String unit, String meaning, String file) {
     this.figure = figure;
     this.unit = unit;
@@ -41,7 +41,7 @@ enum Cost {
     return meaning;
   }
 
-  /// From the root of the repository.
+  /// Returns the path of the file that contains the figure, relative to the repository root.
   String source() {
     return (file.endsWith(".md") ? "docs/" : "testing/benchmarks/results/") + file;
   }

@@ -18,20 +18,21 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// MQTT 5 clients that are there or were there, for measuring what an operator's calls cost beside
-/// them: each has a session that lasts, with one subscription.
+/// A large set of connected or offline MQTT 5 clients, used to measure the cost of admin API
+/// requests on a broker with many clients. Each client has a persistent session with one
+/// subscription.
 ///
-/// Owner: any thread. Limits: [#AT_ONCE] of them on their way at a time; a client waits 30 s for an
-/// answer.
+/// Owner: any thread. Limits: at most [#AT_ONCE] clients are connecting at a time; a client waits
+/// 30 s for a response.
 final class Crowd implements AutoCloseable {
   private static final int AT_ONCE = 64;
-  private static final int ADDRESSES = 8; // 28,000 ports each
+  private static final int ADDRESSES = 8; // source addresses, with 28,000 ports each
   private static final int TIMEOUT_MILLIS = 30_000;
 
   private final List<RunningBroker> nodes;
   private final List<Socket> connected = new ArrayList<>();
 
-  /// @param nodes take turns
+  /// @param nodes the nodes to which the clients connect, in round-robin order
   Crowd(RunningBroker... nodes) {
     this.nodes = List.of(nodes);
   }
@@ -40,12 +41,13 @@ final class Crowd implements AutoCloseable {
     return "device-%06d".formatted(number);
   }
 
-  /// Clients from 0 on that came, subscribed and went.
+  /// Creates `count` offline sessions. Each client, numbered from 0, connects, subscribes and
+  /// disconnects.
   void store(int count) throws IOException, InterruptedException {
     each(count, number -> join(number).close());
   }
 
-  /// Clients from 0 on that stay.
+  /// Connects `count` clients, numbered from 0, which stay connected.
   void connect(int count) throws IOException, InterruptedException {
     each(
         count,
@@ -103,7 +105,7 @@ final class Crowd implements AutoCloseable {
     }
   }
 
-  /// Signs in once with a name and a password, and goes.
+  /// Connects once with a username and a password, and then disconnects.
   static void signIn(RunningBroker broker, int number, String username, String password)
       throws IOException {
     try (Socket socket = open(broker, number)) {
@@ -142,7 +144,7 @@ final class Crowd implements AutoCloseable {
       text(body, password);
     }
     out.write(0x10);
-    out.write(body.size()); // below 128
+    out.write(body.size()); // the remaining length is below 128, so it fits in one byte
     out.writeBytes(body.toByteArray());
   }
 
@@ -153,14 +155,17 @@ final class Crowd implements AutoCloseable {
     out.writeBytes(bytes);
   }
 
-  /// @param reasonAt where behind the fixed header the reason code stands
+  /// Reads a response packet, and throws unless it has the given type and reports success.
+  ///
+  /// @param reasonAt the offset of the reason code from the end of the fixed header
   static void answer(DataInputStream in, int type, int reasonAt, String clientName)
       throws IOException {
     int first = in.read();
     if (first < 0) {
       throw new EOFException(clientName + " was let go without an answer");
     }
-    int length = in.readUnsignedByte(); // of both answers below 128
+    // one byte, because both CONNACK and SUBACK are below 128 bytes
+    int length = in.readUnsignedByte();
     byte[] body = in.readNBytes(length);
     int reason = body.length > reasonAt ? body[reasonAt] & 0xFF : -1;
     if (first != type || reason < 0 || reason >= 0x80) {

@@ -22,8 +22,9 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// `testing/benchmarks/dashboard`: how soon the dashboard is there on a fresh profile, what its
-/// pages hold in memory while messages come, and how its list of clients does beside many sessions.
+/// `testing/benchmarks/dashboard`: measures how fast the dashboard loads in a fresh browser
+/// profile, how much memory its pages use while messages arrive, and how its client list performs
+/// with many sessions.
 ///
 /// Owner: the main thread.
 final class DashboardLoad {
@@ -62,7 +63,7 @@ final class DashboardLoad {
   private static final Duration TO_SETTLE = Duration.ofSeconds(30);
 
   private static final int SCROLLED = 2_000;
-  private static final Duration REFRESHES = Duration.ofSeconds(12); // two of them
+  private static final Duration REFRESHES = Duration.ofSeconds(12); // long enough for two refreshes
 
   enum Part {
     PAINT,
@@ -225,7 +226,7 @@ final class DashboardLoad {
 
   // ---- paint
 
-  /// What was seen of one page, round by round.
+  /// The measurements of one page, with one entry per round.
   private record Seen(
       List<Double> paintMillis,
       List<Double> drawnMillis,
@@ -276,7 +277,7 @@ final class DashboardLoad {
         tab.await(FIGURES);
         overview.add(tab.largestPaint());
         overview.fetched().add(tab.fetched());
-        if (slowed == null && round == 1) { // bytes are the same each time
+        if (slowed == null && round == 1) { // the byte counts are the same in every round
           List<String> navigation = tab.navigation();
           for (String path : navigation) {
             tab.turn(path);
@@ -321,9 +322,10 @@ final class DashboardLoad {
 
   // ---- memory
 
-  /// One look at a page, and how its thread did since the one before.
+  /// One sample of a page's memory use, and of the activity of its thread since the previous
+  /// sample.
   ///
-  /// @param minute since the page was opened
+  /// @param minute the minutes since the page was opened
   record Look(
       double minute,
       Tab.Held held,
@@ -410,7 +412,8 @@ final class DashboardLoad {
     notices.forEach(notice -> tell("the page says: " + notice.replaceAll("\\s+", " ").strip()));
   }
 
-  /// The slope of the straight line that is nearest to the looks from one on; 0 for a single one.
+  /// Returns the slope of the least-squares line through the samples from index `from` on, or 0 if
+  /// there is only one sample.
   static double perMinute(List<Look> samples, int from, ToDoubleFunction<Tab.Held> figure) {
     List<Look> counted = samples.subList(from, samples.size());
     double minutes = counted.stream().mapToDouble(Look::minute).average().orElse(0);
@@ -498,8 +501,8 @@ final class DashboardLoad {
             .stripTrailing());
   }
 
-  /// At the end of the list the next page comes. Moves a little where the end stays the end, as a
-  /// hand does.
+  /// A script that scrolls to the end of the list, which loads the next page. If the list is
+  /// already at its end, the script scrolls a little, as a user would.
   private static final String SCROLL =
       """
       async (rows) => {

@@ -15,7 +15,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
-/// `testing/benchmarks/databases`: what `/write` costs in Relais and in InfluxDB.
+/// `testing/benchmarks/databases`: measures the cost of `/write` in Relais and in InfluxDB.
 ///
 /// Owner: the main thread.
 final class DatabaseLoad {
@@ -37,7 +37,8 @@ final class DatabaseLoad {
   private static final int HOME_SERIES = 3_000;
   private static final int HOME_SECONDS = 180;
 
-  /// Longer than the pause between two passes in which the history makes summaries.
+  /// How long a server must be quiet to count as idle. This is longer than the pause between two
+  /// passes in which the history computes summaries.
   private static final Duration IDLE = Duration.ofSeconds(11);
 
   private interface Sender {
@@ -151,7 +152,8 @@ final class DatabaseLoad {
             .text());
   }
 
-  /// Includes the background work, until both servers are idle.
+  /// Writes the points from `from` to `to`, and returns each server's CPU time per point. The time
+  /// includes background work until both servers are idle.
   private static Map<Server, Double> cpuMicrosPerPoint(List<Server> servers, long from, long to)
       throws IOException, InterruptedException {
     Map<Server, Double> micros = new HashMap<>();
@@ -174,7 +176,7 @@ final class DatabaseLoad {
     return Footprint.of(server.process).cpu().toNanos() / 1e3;
   }
 
-  /// Each series has a point every ten seconds.
+  /// Returns one batch in line protocol. Each series has a point every ten seconds.
   private static String batch(long firstPoint) {
     var random = new Random(firstPoint);
     var lines = new StringBuilder();
@@ -237,7 +239,8 @@ final class DatabaseLoad {
     }
   }
 
-  /// Like Home Assistant, with a value and three attributes.
+  /// Returns one line per entity in the format that Home Assistant writes, with a value and three
+  /// attributes.
   private static String states(IntStream entities) {
     return entities
         .mapToObj(

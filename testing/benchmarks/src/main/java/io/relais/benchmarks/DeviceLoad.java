@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// A load of EMQ's Open MQTT Benchmark Suite: many clients, each with one message per second.
+/// A load from EMQ's Open MQTT Benchmark Suite: many clients, each with one message per second.
 ///
-/// @param options for the generator, without the times
+/// @param options the options for the load generator, without the durations
 record DeviceLoad(String name, Variant variant, String options) {
   /// The suite sends 16 bytes, but the generator needs 24 to detect misrouted messages.
   private static final String MESSAGES = " -q 1 -V 5 -s 24";
@@ -17,7 +17,8 @@ record DeviceLoad(String name, Variant variant, String options) {
     PLAIN("", "", ""),
     TLS("-tls", " --tls", ""),
     PERSISTENT("-persistent", " --persist", ""),
-    // Relais then starts 3 and 15 event loops, which share the real cores.
+    // With 4 and 16 reported processors, Relais starts 3 and 15 event loops, which share the real
+    // cores.
     CORES_4("-4cores", "", "-XX:ActiveProcessorCount=4"),
     CORES_16("-16cores", "", "-XX:ActiveProcessorCount=16");
 
@@ -40,7 +41,7 @@ record DeviceLoad(String name, Variant variant, String options) {
     }
   }
 
-  /// @param names separated by commas, or `all`
+  /// @param names the comma-separated names of loads, or `all`
   static List<DeviceLoad> choose(String option, String names) {
     List<String> known = ALL.stream().map(DeviceLoad::name).toList();
     List<String> chosen =
@@ -63,8 +64,8 @@ record DeviceLoad(String name, Variant variant, String options) {
     return List.copyOf(all);
   }
 
-  /// The larger load has the client IDs of the smaller one, whose persistent sessions would
-  /// otherwise queue its messages.
+  /// Creates a load. The larger load of a shape reuses the client IDs of the smaller one, whose
+  /// persistent sessions would otherwise queue the larger load's messages.
   private static DeviceLoad of(String shape, int clients, Variant variant, String options) {
     return new DeviceLoad(
         shape + "-" + clients / 1_000 + "k" + variant.suffix,

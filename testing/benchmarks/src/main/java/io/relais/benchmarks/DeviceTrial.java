@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// Runs [DeviceLoad]s of one variant against one start of a broker. `testing/benchmarks/devices`
-/// does that for Relais and mosquitto.
+/// Starts a broker once and runs [DeviceLoad]s of one variant against it.
+/// `testing/benchmarks/devices` does this for Relais and mosquitto.
 ///
-/// @param seconds the measured time of each load. It is whole, because a fan-out has one burst per
-///   second
+/// @param seconds the measured time of each load. It is a whole number, because a fan-out has one
+///   burst per second
 record DeviceTrial(Bench bench, List<DeviceLoad> loads, boolean isWarm, int seconds)
     implements Trial {
   static final int USUAL_SECONDS = 8;
@@ -61,7 +61,8 @@ record DeviceTrial(Bench bench, List<DeviceLoad> loads, boolean isWarm, int seco
     return comparison.failed() ? 1 : 0;
   }
 
-  /// Each cold load gets a new broker. The warm loads of a variant share one, with its warm-up.
+  /// Returns the trials to run. Each cold load gets a new broker. The warm loads of a variant share
+  /// one broker and its warm-up.
   static Map<String, Trial> plan(
       Bench bench, List<DeviceLoad> loads, List<String> states, int seconds) {
     Map<String, Trial> trials = new LinkedHashMap<>();
@@ -94,7 +95,7 @@ record DeviceTrial(Bench bench, List<DeviceLoad> loads, boolean isWarm, int seco
     }
     Path logs = directory.resolveSibling(directory.getFileName() + ".load");
     try (var running = RunningBroker.start(listening, directory, Pinning.NONE, bench.children())) {
-      if (isWarm && broker instanceof Relais) { // mosquitto compiles nothing at run time
+      if (isWarm && broker instanceof Relais) { // mosquitto has no JIT compiler to warm up
         var _ = send(variant.warmUpOptions(), 0, WARM_UP_SECONDS, running, logs.resolve("warm-up"));
       }
       for (DeviceLoad load : loads) {

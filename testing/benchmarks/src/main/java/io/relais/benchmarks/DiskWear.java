@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// What some processes write to the disk in a day. It is measured in real time, and needs `strace`.
+/// The disk writes of a set of processes, extrapolated to one day. The measurement runs in real
+/// time and needs `strace`.
 ///
-/// @param megabytes as `/proc/PID/io` counts them: whole pages, without the file system's journal
+/// @param megabytes the written data as `/proc/PID/io` counts it: in whole pages, without the file
+///   system's journal
 record DiskWear(double megabytes, double syncs) {
   private static final int DEVICES = 40;
   private static final int FIELDS = 5;
@@ -27,10 +29,11 @@ record DiskWear(double megabytes, double syncs) {
     void read() throws IOException, InterruptedException;
   }
 
-  /// Measures while 40 devices send five values every 30 seconds at QoS 0.
+  /// Measures the disk writes while 40 devices send five values every 30 seconds at QoS 0.
   ///
-  /// @param board is called as often as an open board refreshes
-  /// @param duration should be a multiple of a minute, which is the longest interval
+  /// @param board a reader that is called as often as an open board refreshes
+  /// @param duration the measured time, which should be a multiple of one minute, the longest
+  ///   interval involved
   static DiskWear measure(
       Pipeline pipeline, Reader board, Duration duration, Path scratch, Children children)
       throws IOException, InterruptedException {

@@ -17,14 +17,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
-/// `testing/benchmarks/durability`: what brokers keep for clients that are away, and what it costs
-/// them, in turn and in one table.
+/// `testing/benchmarks/durability`: measures what brokers store for offline clients and what that
+/// costs, and prints the results in one table.
 ///
-/// Brokers alternate within a round. Each run has a freshly started broker and an empty store, but
-/// for the starts, where what was stored once is the point.
+/// The brokers alternate within a round. Each run has a freshly started broker and an empty store,
+/// except in the startup scenarios, which measure starts from a store that was filled once.
 ///
-/// Owner: the main thread. Limits: each run of the generator has half an hour, each start ten
-/// minutes, each stop five.
+/// Owner: the main thread. Limits: half an hour for each run of the load generator, ten minutes for
+/// each broker start, five minutes for each stop.
 final class Durability {
   private static final Duration SPARE = Duration.ofMinutes(30);
   private static final int SYNCS = 200;
@@ -49,7 +49,7 @@ final class Durability {
       Ends with 0; 1 if a cell FAILED or a broker could not be measured; 2 if the command line is wrong.
       """;
 
-  /// What the command line asks for.
+  /// The command-line options.
   private record Asked(
       int rounds,
       List<String> scenarios,
@@ -144,7 +144,8 @@ final class Durability {
     return cells.stream().anyMatch(Cell::failed) ? 1 : 0;
   }
 
-  /// What a broker pays at least for an acknowledgement that it syncs for and shares with no other.
+  /// Returns the median time of one small write and its fsync. This is the minimum cost of an
+  /// acknowledgement for which a broker runs a separate fsync.
   private static double syncMicros(Path directory) throws IOException {
     Path file = directory.resolve("sync");
     List<Double> micros = new ArrayList<>();
@@ -167,7 +168,7 @@ final class Durability {
     return scenarios.stream().anyMatch(scenario -> scenario.family().equals(family));
   }
 
-  /// All of `scenarios`, one behind the other, on one start of a broker.
+  /// Runs all `scenarios` in sequence against one broker process, for each broker and round.
   private void measure(String name, List<Scenario> scenarios, Path directory)
       throws InterruptedException {
     for (int round = 1; round <= asked.rounds(); round++) {
@@ -199,9 +200,9 @@ final class Durability {
     }
   }
 
-  /// Builds each broker's store once and kills the broker; starts it from what is left then; and
-  /// starts it in each round after a clean stop. A store that did not survive the kill is built
-  /// again.
+  /// Measures startup times. For each broker, builds the store once, kills the broker and restarts
+  /// it from what is left. Then starts the broker once per round after a clean stop. A store that
+  /// did not survive the kill is rebuilt.
   private void measureStarts(Path directory) throws IOException, InterruptedException {
     Scenario build = asked.load().build();
     Scenario killed = asked.load().afterKill();
@@ -237,7 +238,7 @@ final class Durability {
     return directory.resolve("stored-" + broker.broker().name());
   }
 
-  /// Whether it went as it should.
+  /// Starts the broker and runs `scenario` against it. Returns whether the run succeeded.
   private boolean start(
       Scenario scenario, Storing broker, Path brokerDirectory, int round, boolean kill)
       throws InterruptedException {

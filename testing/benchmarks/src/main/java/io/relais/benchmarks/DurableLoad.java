@@ -5,9 +5,9 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/// The scenarios of `testing/benchmarks/durability`: load on what a broker keeps for clients. All
-/// speak MQTT 5, since there a session says itself how long it lasts and the broker how much it
-/// takes at once.
+/// The scenarios of `testing/benchmarks/durability`, which put load on the state that a broker
+/// stores for clients. All use MQTT 5, in which a client sets its own session expiry and the broker
+/// announces how many messages it accepts in flight.
 record DurableLoad(
     int publishers, long queued, int reconnecting, int sessions, int retained, long head) {
   static final DurableLoad WHOLE =
@@ -47,8 +47,9 @@ record DurableLoad(
         heads().getLast());
   }
 
-  /// In this order, so that the short queue does not meet a broker that is colder. The client takes
-  /// few messages at once, since a broker may fill all of the window before it writes.
+  /// Returns the long queue's scenario and then the short queue's, so that the short queue is not
+  /// measured on a colder broker. The client allows few messages in flight, because a broker may
+  /// fill the whole window before it writes to the socket.
   List<Scenario> heads() {
     String small = " -s 64 --recv-max 100";
     return List.of(queue("head-long", 1, head, small), queue("head-short", 1, 10, small));
@@ -92,7 +93,8 @@ record DurableLoad(
         new Phase("drain", "drain_per_s", "drain_cpu_us", "drain_"));
   }
 
-  /// The rate and CPU of a start are in no phase's terms: it has seconds, and the CPU is a remark.
+  /// Returns a scenario that measures a start. Unlike other phases, a start has no rate or CPU cost
+  /// per message. Its result is a number of seconds, and its CPU time is shown as a remark.
   private Scenario probe(String name) {
     return work(name, "probe" + stored(), new Phase("", "start_per_s", "start_cpu_us", "start_"));
   }

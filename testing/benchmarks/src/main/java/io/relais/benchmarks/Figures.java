@@ -7,14 +7,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// `testing/benchmarks/figures`: how long a start takes, and what a broker holds in memory when it
-/// is idle and with 10,000 idle connections.
+/// `testing/benchmarks/figures`: measures a broker's startup time, and its memory use when idle and
+/// with 10,000 idle connections.
 ///
 /// Owner: the main thread.
 final class Figures {
   private static final int CONNECTIONS = 10_000;
 
-  /// What the generator and a broker have open beside the connections.
+  /// The number of files that the load generator or a broker has open in addition to the
+  /// connections.
   private static final int OTHER_FILES = 200;
 
   private static final String USAGE =
@@ -108,7 +109,8 @@ final class Figures {
     return Spread.of(millis);
   }
 
-  /// What one start holds; the texts say FAILED where the connections could not be made.
+  /// The memory figures of one broker process. The strings are `FAILED` if the connections could
+  /// not be opened.
   private record Held(double idleMiB, String perConnection, String connectionsPerSecond) {}
 
   private Held hold(Launched broker, Path directory) throws IOException, InterruptedException {

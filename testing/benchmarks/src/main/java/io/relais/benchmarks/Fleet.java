@@ -19,10 +19,10 @@ import java.util.Set;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
-/// `testing/benchmarks/fleet`: how long devices need to get in if they all connect at once, to a
-/// broker that has just started. The devices are `load/fleet.c`.
+/// `testing/benchmarks/fleet`: measures how long devices take to connect and subscribe when they
+/// all connect at once to a broker that has just started. `load/fleet.c` simulates the devices.
 ///
-/// Owner: the main thread. Limits: a wave ends after [#SECONDS_MAX].
+/// Owner: the main thread. Limits: a wave of connections ends after [#SECONDS_MAX].
 final class Fleet {
   private static final int SECONDS_MAX = 60;
   private static final String MOSQUITTO = "mosquitto";
@@ -41,7 +41,7 @@ final class Fleet {
         --save      also writes the output to testing/benchmarks/results/fleet.txt
       """;
 
-  /// @param in the devices that got their SUBACK
+  /// @param in the number of devices that received their SUBACK
   private record Wave(int in, double seconds, int attempts, double cpuMillis) {}
 
   private record Row(String load, String sessions, String broker) {}
@@ -74,7 +74,7 @@ final class Fleet {
         .measure(List.of(bench.broker("relais"), mosquitto), loads, rounds);
   }
 
-  /// The same waves for a [Comparison].
+  /// Returns a trial that runs this benchmark's connection waves in a [Comparison].
   static Trial trial(Bench bench, int devices, String load) throws IOException {
     var fleet = new Fleet(bench, devices);
     return (broker, brokerDirectory, readings) -> {

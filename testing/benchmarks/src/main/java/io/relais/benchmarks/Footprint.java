@@ -7,9 +7,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What processes use together: CPU time since their start, and memory now.
+/// The combined resource use of some processes: their CPU time since they started, and their
+/// current memory.
 ///
-/// @param proportionalMiB divides each shared page among the processes that map it (PSS)
+/// @param proportionalMiB the proportional set size (PSS), which divides each shared page among the
+///   processes that map it
 record Footprint(Duration cpu, double residentMiB, double proportionalMiB) {
   /// How long after its start a broker counts as idle.
   static final Duration UNTIL_IDLE = Duration.ofSeconds(5);

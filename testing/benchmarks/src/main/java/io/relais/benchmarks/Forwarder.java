@@ -19,11 +19,12 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
-/// Copies messages from a broker to InfluxDB, in place of a collector like Telegraf. It understands
-/// only what [Sensors] sends, and acknowledges before it writes. So a real collector has more to
-/// do.
+/// Copies messages from a broker to InfluxDB, as a stand-in for a collector such as Telegraf. It
+/// parses only the formats that [Sensors] sends, and it acknowledges messages before writing them,
+/// so a real collector has more work to do.
 ///
-/// Owner: its own process. One thread reads and one writes. Limits: 100,000 lines wait.
+/// Owner: its own process. One thread reads and one writes. Limits: at most 100,000 lines are
+/// queued.
 final class Forwarder {
   private static final int BATCH_LINES = 5000;
 
@@ -32,8 +33,8 @@ final class Forwarder {
 
   private Forwarder() {}
 
-  /// @param args the ports of the broker and of InfluxDB, and the milliseconds for which a batch
-  ///   waits
+  /// @param args the broker's port, InfluxDB's port, and the maximum time in milliseconds to wait
+  ///   for a batch to fill
   public static void main(String[] args) throws IOException, InterruptedException {
     var forwarder = new Forwarder();
     Thread.ofPlatform()
@@ -51,7 +52,7 @@ final class Forwarder {
         new DataInputStream(
             new BufferedInputStream(
                 new FilterInputStream(socket.getInputStream()) {
-                  // Sends the collected packets before it waits for more.
+                  // Flush the buffered outgoing packets before blocking on input.
                   @Override
                   public int read(byte[] bytes, int offset, int length) throws IOException {
                     out.writeTo(socket.getOutputStream());
@@ -67,7 +68,7 @@ final class Forwarder {
     System.out.println("ready");
     for (int first = in.read(); first >> 4 == 3; first = in.read()) {
       byte[] body = in.readNBytes(length(in));
-      int at = 2 + body[1]; // topics are short
+      int at = 2 + body[1]; // topics are short, so the high byte of the length is 0
       String topic = new String(body, 2, body[1], UTF_8);
       if ((first & 6) != 0) {
         out.writeBytes(new byte[] {0x40, 2, body[at], body[at + 1]});

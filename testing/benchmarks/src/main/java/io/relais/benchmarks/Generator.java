@@ -9,9 +9,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Runs `load/mqttload.c` against a broker. Limit: each run has a time after which it is ended.
+/// Runs the load generator `load/mqttload.c` against a broker. Limit: each run is stopped after a
+/// timeout.
 ///
-/// Owner: the thread of the run.
+/// Owner: the thread that runs the benchmark.
 record Generator(
     Path executable,
     double seconds,
@@ -19,7 +20,8 @@ record Generator(
     Duration spare,
     Pinning pinning,
     Children children) {
-  /// What opening, draining and closing may take beside the measured time.
+  /// The default time allowed for connecting, draining and disconnecting, in addition to the
+  /// measured time.
   static final Duration USUAL_SPARE = Duration.ofSeconds(90);
 
   Outcome run(Scenario scenario, RunningBroker broker, Path directory)

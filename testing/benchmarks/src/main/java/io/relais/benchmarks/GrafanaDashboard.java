@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.Pattern;
 
-/// A dashboard for the [BuildingYear], which queries one server as Grafana's InfluxDB data source
-/// does.
+/// A dashboard for the [BuildingYear] data, which queries one server in the same way as Grafana's
+/// InfluxDB data source.
 ///
-/// Owner: any thread. Limits: five minutes for a query.
+/// Owner: any thread. Limits: a query times out after five minutes.
 record GrafanaDashboard(String server, HttpClient http, int port, String password) {
   /// @param interval Grafana's `$__interval` for a panel of about 800 pixels
-  /// @param barInterval of the bar charts
+  /// @param barInterval the grouping interval of the bar charts
   record Range(String name, int days, String interval, String barInterval) {}
 
   record Panel(String title, String template) {
@@ -46,7 +46,7 @@ record GrafanaDashboard(String server, HttpClient http, int port, String passwor
     }
   }
 
-  /// @param responses one for each panel
+  /// @param responses the response bodies, one per panel
   record Refresh(double millis, List<String> responses) {}
 
   static final List<Range> RANGES =

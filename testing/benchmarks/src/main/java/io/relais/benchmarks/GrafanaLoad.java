@@ -25,9 +25,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// `testing/benchmarks/grafana`: how long a Grafana dashboard waits for Relais and for InfluxDB.
+/// `testing/benchmarks/grafana`: measures the response times of a Grafana dashboard's queries in
+/// Relais and in InfluxDB.
 ///
-/// Owner: the main thread. Limits: half an hour for each wait on background work.
+/// Owner: the main thread. Limits: each wait for background work times out after half an hour.
 final class GrafanaLoad {
   static final String USAGE =
       """
@@ -169,7 +170,7 @@ final class GrafanaLoad {
                     Forwarder.post(http, influxd.port(), "/write?db=relais", lines);
                   });
       awaitStored(new Operator(node), counts);
-      // Longer than the pause between two passes in which the history makes summaries.
+      // This is longer than the pause between two passes in which the history computes summaries.
       awaitIdle(Duration.ofSeconds(15), List.of(node, influxd));
     }
   }
@@ -192,7 +193,8 @@ final class GrafanaLoad {
     }
   }
 
-  /// Waits for a period in which the servers together use less than a tenth of a processor.
+  /// Waits until the servers together have used less than a tenth of a processor for one whole
+  /// `period`.
   static void awaitIdle(Duration period, List<RunningBroker> servers)
       throws IOException, InterruptedException {
     System.err.println("waiting until both servers are idle");
@@ -243,7 +245,7 @@ final class GrafanaLoad {
     }
   }
 
-  /// @param groups the panels of each group are timed together
+  /// @param groups the groups of panels to measure. The panels of a group are timed together
   private void compare(GrafanaDashboard relais, GrafanaDashboard influx, List<List<Panel>> groups)
       throws IOException, InterruptedException {
     List<List<String>> rows = new ArrayList<>();
@@ -325,7 +327,8 @@ final class GrafanaLoad {
         rounds, new Table(List.of("dashboard", "p50", "p99"), rows, 1, 0).text());
   }
 
-  /// @param load the range that the dashboard refreshes meanwhile, without a pause
+  /// @param load the time range that the dashboard refreshes continuously during the MQTT load, or
+  ///   empty for no queries
   private LoadReport publish(
       RunningBroker node, GrafanaDashboard dashboard, Optional<Range> load, double warmSeconds)
       throws IOException, InterruptedException {

@@ -8,10 +8,11 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
-/// One way in which a load can grow: its sizes, the load at each, and what is looked at.
+/// One dimension in which a load can grow. It defines the sizes, the load at each size, and the
+/// figures to report.
 ///
-/// `relaisSettings` and `mosquittoSettings` are what the sizes need beyond a broker's defaults.
-/// Where `counts` is set, sizes are numbers of things and `--quick` takes a tenth of them.
+/// `relaisSettings` and `mosquittoSettings` are the non-default settings that these sizes require.
+/// If `counts` is true, the sizes are numbers of items, and `--quick` reduces them to a tenth.
 record Growth(
     String name,
     String grows,
@@ -24,17 +25,19 @@ record Growth(
     IntFunction<List<Load>> loads,
     List<Column> columns,
     Optional<Memory> memory) {
-  /// What is run at one size; the label tells the loads of one size apart.
+  /// One load to run at a given size. The label distinguishes the loads of the same size.
   record Load(String label, Scenario scenario) {}
 
-  /// A figure of the generator's line. One that is a cost has a title for how it grows.
+  /// A table column that shows one figure from the load generator's report. If the figure is a
+  /// cost, `growth` is the title of an extra column that shows how the cost grows.
   record Column(
       String title, Function<LoadReport, OptionalDouble> figure, Optional<String> growth) {}
 
-  /// Resident memory with everything in place, and whether 1,000,000 of it are computed from that.
+  /// Describes the memory figure: the resident memory once all items exist. `million` says whether
+  /// to extrapolate it to 1,000,000 items.
   record Memory(String each, Function<LoadReport, OptionalDouble> residentKiB, boolean million) {}
 
-  /// The label of a load that is the only one of its size.
+  /// The label of a load when there is no other load of the same size.
   static final String ALONE = "";
 
   static final List<Growth> ALL =
@@ -49,8 +52,9 @@ record Growth(
           retained(),
           slow());
 
-  /// Messages of one publisher that are on their way to many subscribers. The same for each size:
-  /// it bounds how many of them one write to a socket can take, which decides what each costs.
+  /// The number of messages that one publisher has in flight to many subscribers. It is the same
+  /// for every size, because it limits how many messages fit into one socket write, and that
+  /// determines the cost per message.
   private static final int TO_MANY = 10;
 
   private static final int WINDOW = 100;
@@ -77,7 +81,8 @@ record Growth(
         .toList();
   }
 
-  /// The first `atMost` sizes, or of a tenth of them where `quick`; none of them twice.
+  /// Returns the first `atMost` distinct sizes. If `quick` is true, sizes that are counts are
+  /// reduced to a tenth.
   List<Integer> sizes(boolean quick, int atMost) {
     return sizes.stream()
         .map(size -> quick && counts ? tenth(size) : size)
@@ -268,7 +273,8 @@ record Growth(
         true,
         EnumSet.of(Need.SESSIONS),
         List.of(),
-        // As many as a session of Relais keeps; without a bound it would keep all of them.
+        // This matches the queue limit of a Relais session. Without a limit, mosquitto would keep
+        // every message.
         List.of("max_queued_messages 100000"),
         size ->
             List.of(
@@ -289,7 +295,7 @@ record Growth(
         Optional.empty());
   }
 
-  /// Messages that go on for a given time.
+  /// Creates a dimension whose load is a flow of messages for a fixed time.
   private static Growth flow(
       String name,
       String grows,
@@ -341,7 +347,8 @@ record Growth(
             List.of(new Scenario.Phase("", "recv_per_s", "cpu_us_per_recv"))));
   }
 
-  /// 0 stands for what could not be measured: no process known, or no growth to be seen.
+  /// Creates a column for a figure in which 0 means that it could not be measured, because the
+  /// process is unknown or no growth was visible.
   private static Column figure(String title, String name, double factor) {
     return new Column(title, report -> product(report, name, factor), Optional.empty());
   }

@@ -10,9 +10,10 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
-/// What `testing/benchmarks/scale` prints about one kind: its table, and what follows from it.
+/// The text that `testing/benchmarks/scale` prints for one [Growth]: its table, and the conclusions
+/// drawn from the table.
 ///
-/// The points are in the order of the rows: by size, load, broker.
+/// The points are in row order: by size, then load, then broker.
 record GrowthText(Growth kind, List<Point> points) {
   private static final long MILLION = 1_000_000;
   private static final String NOTHING = "-";

@@ -6,20 +6,23 @@ import java.util.Queue;
 import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 
-/// What the cells must tell each other about one kind of subscription. An entry says that a cell
-/// wants a filter. It comes with the first subscriber in that cell, and goes with the last.
+/// The subscription table that the cells must share for one kind of subscription. An entry says
+/// that a cell has subscribers for a filter. The entry is added with the first subscriber in that
+/// cell, and removed with the last.
 ///
-/// @param entries of all cells, while all clients are connected
-/// @param changesPerSecond of all cells, if the subscriptions end with their connections
+/// @param entries the number of entries of all cells while all clients are connected
+/// @param changesPerSecond the rate of changes in all cells, if subscriptions end with their
+///   connections
 record Interest(int entries, double changesPerSecond) {
   static final int AWAY_SECONDS = 30;
   private static final int COUNTED_SECONDS = 120;
 
   private record Absence(int client, int until) {}
 
-  /// Clients leave at random, and return after [#AWAY_SECONDS].
+  /// Simulates clients that disconnect at random and reconnect after [#AWAY_SECONDS].
   ///
-  /// @param entryOf numbers the pair of filter and cell that a client needs, below `pairs`
+  /// @param entryOf maps a client to the index of its pair of filter and cell, which must be below
+  ///   `pairs`
   static Interest simulate(
       int clients, int pairs, IntUnaryOperator entryOf, int staySeconds, RandomGenerator random) {
     int[] subscribers = new int[pairs];

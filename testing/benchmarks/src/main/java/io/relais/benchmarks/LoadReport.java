@@ -7,9 +7,9 @@ import java.util.OptionalDouble;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The line of JSON that the generator prints, and its numbers by name.
+/// The line of JSON that the load generator prints, and its numbers by name.
 ///
-/// The names are unique within a line, those under `lat_us` included, so the numbers are read flat.
+/// All names in a line are unique, including those under `lat_us`, so nesting is ignored.
 record LoadReport(String line, Map<String, Double> numbers) {
   private static final Pattern NUMBER = Pattern.compile("\"(\\w+)\":(-?\\d+(?:\\.\\d+)?)");
 
@@ -31,7 +31,7 @@ record LoadReport(String line, Map<String, Double> numbers) {
     return new LoadReport(line, numbers);
   }
 
-  /// A figure that must be there.
+  /// Returns a required figure, and throws if it is missing.
   double number(String name) {
     return figure(name)
         .orElseThrow(
@@ -43,8 +43,9 @@ record LoadReport(String line, Map<String, Double> numbers) {
     return value == null ? OptionalDouble.empty() : OptionalDouble.of(value);
   }
 
-  /// A figure for which 0 means that it could not be measured: no process known, or below a clock
-  /// tick.
+  /// Returns a figure, or empty if it is missing or not positive. The load generator reports 0 if
+  /// it could not measure the figure, because the process is unknown or the value is below one
+  /// clock tick.
   OptionalDouble positive(String name) {
     OptionalDouble value = figure(name);
     return value.isPresent() && value.getAsDouble() > 0 ? value : OptionalDouble.empty();
@@ -54,7 +55,8 @@ record LoadReport(String line, Map<String, Double> numbers) {
     return (long) number(name);
   }
 
-  /// Why the run does not count, if so: the broker broke what the standard or the QoS promises.
+  /// Returns the reason why the run is invalid, if the broker broke a guarantee of the MQTT
+  /// standard or of the QoS level.
   Optional<String> failure() {
     long qos = count("qos");
     long expected = count("expected");

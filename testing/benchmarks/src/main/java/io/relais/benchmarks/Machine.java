@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/// Where and of what a result was measured.
+/// The machine, time and commit at which a result was measured.
 record Machine(
     String processor,
     int processors,
@@ -46,7 +46,7 @@ record Machine(
         changed.isEmpty() ? commit : commit + " with changes");
   }
 
-  /// For this process, and for each that it starts.
+  /// Returns the limit on open files of this process, which its child processes inherit.
   static long openFilesMax() {
     var system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
     return system.getMaxFileDescriptorCount();
@@ -60,14 +60,16 @@ record Machine(
         .orElse("unknown");
   }
 
-  /// The first line that a tool prints to either output; empty if it prints none.
+  /// Returns the first line that a command prints to stdout or stderr, or an empty string if it
+  /// prints nothing.
   static String firstLine(Children children, List<String> command, int seconds)
       throws IOException, InterruptedException {
     List<String> lines = output(children, command, seconds);
     return lines.isEmpty() ? "" : lines.getFirst();
   }
 
-  /// The first line that matches; the tool's other lines, such as a build's, are left out.
+  /// Returns the first line of a command's output that matches the pattern. Other lines, such as
+  /// build output, are skipped.
   static String versionLine(Children children, List<String> command, Pattern pattern, int seconds)
       throws IOException, InterruptedException {
     List<String> lines = output(children, command, seconds);

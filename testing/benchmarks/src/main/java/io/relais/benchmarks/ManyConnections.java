@@ -6,11 +6,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// `testing/benchmarks/connections`: what one connection costs in a cluster that has very many.
+/// `testing/benchmarks/connections`: measures the cost per connection in a cluster with very many
+/// connections.
 ///
-/// Owner: the main thread. Limits: a generator gives up after 60 s without a new connection.
+/// Owner: the main thread. Limits: a load generator gives up after 60 s without a new connection.
 final class ManyConnections {
-  /// What a node may have open beside its clients: libraries, the store, and links to other nodes.
+  /// The number of files that a node may have open in addition to its client connections:
+  /// libraries, the store, and links to other nodes.
   private static final int OTHER_FILES = 1_000;
 
   private static final int NODES_MAX = 15;
@@ -90,7 +92,8 @@ final class ManyConnections {
     printMemory("proportional", before.proportionalMiB(), after.proportionalMiB(), count);
   }
 
-  /// The generators hold their connections until their input ends.
+  /// Starts one load generator per node, and waits until all connections are open. A generator
+  /// keeps its connections open until its stdin is closed.
   private static List<Process> open(
       Generator generator, List<RunningBroker> nodes, int count, int atOnce) throws IOException {
     List<Process> generators = new ArrayList<>();

@@ -3,7 +3,8 @@ package io.relais.benchmarks;
 import java.io.IOException;
 import java.util.SplittableRandom;
 
-/// A year of readings from one energy meter, one each second, and queries for its days.
+/// A year of readings from one energy meter, one per second, and queries that aggregate them by
+/// day.
 ///
 /// Owner: the main thread.
 final class MeterYear {
@@ -16,7 +17,8 @@ final class MeterYear {
   private final long toMillis = System.currentTimeMillis() / DAY_MILLIS * DAY_MILLIS;
   private final long fromMillis = toMillis - DAYS * DAY_MILLIS;
 
-  /// Each pipeline gets the same values. Those for InfluxDB skip the broker, which would drop some.
+  /// Writes the readings, which are the same for every pipeline. The readings for InfluxDB bypass
+  /// the broker, which would drop some of them.
   void fill(Pipeline pipeline) throws IOException, InterruptedException {
     var random = new SplittableRandom(1);
     long tenthsOfWh = 50_000_000;
@@ -39,8 +41,10 @@ final class MeterYear {
     }
   }
 
-  /// @param aggregate `max` or `increase`. InfluxDB takes the difference between the last values of
-  ///   two days, which does not notice a reset within a day
+  /// Queries one value per day.
+  ///
+  /// @param aggregate `max` or `increase`. For `increase`, InfluxDB takes the difference between
+  ///   the last values of two days, so it misses a meter reset within a day
   String days(Pipeline pipeline, String aggregate) throws IOException, InterruptedException {
     return pipeline instanceof Pipeline.Chain chain && aggregate.equals("increase")
         ? chain.query(

@@ -18,8 +18,9 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
-/// `testing/benchmarks/micro`: single steps of the message path by JMH, in JVMs with the options
-/// that a node has, but for a heap that holds a million subscriptions.
+/// `testing/benchmarks/micro`: measures individual steps of the message path with JMH. The JVMs
+/// have the same options as a node, except that the heap is large enough for a million
+/// subscriptions.
 ///
 /// Owner: the main thread.
 final class Micro {
@@ -31,7 +32,8 @@ final class Micro {
           "-XX:+UseSerialGC",
           "-Xms2g",
           "-Xmx2g",
-          "-Dslf4j.internal.verbosity=ERROR"); // it would tell that there is nothing to log to
+          // suppresses SLF4J's warning that there is no logging backend
+          "-Dslf4j.internal.verbosity=ERROR");
 
   private static final String USAGE =
       """
@@ -46,7 +48,7 @@ final class Micro {
       Ends with 0; 1 if a measurement failed; 2 if the command line is wrong.
       """;
 
-  /// What the command line asks for.
+  /// The command-line options.
   record Asked(List<String> names, boolean quick) {
     Asked {
       names = List.copyOf(names);
@@ -58,7 +60,7 @@ final class Micro {
       return new Asked(line.operands(Integer.MAX_VALUE), quick);
     }
 
-    /// As JMH finds measurements: by class and method.
+    /// Returns the patterns with which JMH selects benchmarks by class and method name.
     List<String> patterns() {
       return names.isEmpty()
           ? List.of("io\\.relais\\.")
@@ -147,7 +149,7 @@ final class Micro {
         garbage == null ? "-" : Table.figure(garbage.getScore()));
   }
 
-  /// `Codec.encodeAck`
+  /// Returns a benchmark's short name, such as `Codec.encodeAck`.
   private static String name(BenchmarkParams params) {
     String[] parts = params.getBenchmark().split("\\.", -1);
     return parts[parts.length - 2].replace("Benchmark", "") + "." + parts[parts.length - 1];

@@ -1,6 +1,6 @@
 package io.relais.benchmarks;
 
-/// What a scenario asks of a broker beyond QoS 0 and 1 of MQTT 3.1.1 with clean sessions.
+/// A broker feature that a scenario requires beyond MQTT 3.1.1 with QoS 0 and 1 and clean sessions.
 enum Need {
   MQTT_5("MQTT 5"),
   QOS_2("QoS 2"),
@@ -9,7 +9,7 @@ enum Need {
   WEBSOCKET("WebSocket listener here"),
   SESSIONS("sessions"),
   RETAINED_MESSAGES("retained messages"),
-  /// Matching that does not look at every subscription.
+  /// Topic matching that does not scan every subscription.
   MANY_SUBSCRIPTIONS("many subscriptions");
 
   private final String words;

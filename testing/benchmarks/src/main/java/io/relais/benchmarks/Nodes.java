@@ -22,9 +22,10 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// A new cluster of Relais or RabbitMQ on this machine.
+/// A new Relais or RabbitMQ cluster on this machine.
 ///
-/// Owner: the main thread. While the nodes start, each has a thread that adds it to `running`.
+/// Owner: the main thread. During startup, each node has its own thread, which adds the node to
+/// `running`.
 final class Nodes implements AutoCloseable {
   private static final int LOAD_SECONDS_MAX = 200;
 
@@ -62,7 +63,7 @@ final class Nodes implements AutoCloseable {
     }
   }
 
-  /// All at once, because a new cluster needs all its nodes.
+  /// Starts all nodes concurrently, because a new cluster needs all its nodes.
   static Nodes start(Bench bench, Launched broker, int count, Path directory)
       throws IOException, InterruptedException {
     var nodes = new Nodes(bench, broker, count, directory);
@@ -79,7 +80,7 @@ final class Nodes implements AutoCloseable {
     return nodes;
   }
 
-  /// After a kill, the node has what it stored before.
+  /// Starts one node. A node that was killed keeps the data that it had stored.
   RunningBroker startNode(int node) throws IOException, InterruptedException {
     String name = names.get(node);
     Launched named = member.with(List.of("node.id=" + name), List.of());
@@ -94,12 +95,12 @@ final class Nodes implements AutoCloseable {
     return List.copyOf(running.values());
   }
 
-  /// The first node follows the last.
+  /// Returns the node with this index. The index wraps around after the last node.
   RunningBroker get(int node) {
     return all().get(node % names.size());
   }
 
-  /// The option of the generator that spreads its subscribers over these nodes.
+  /// Returns the load generator option that spreads the subscribers over these nodes.
   static String subscribersOn(List<RunningBroker> nodes) {
     return nodes.stream()
         .map(node -> "" + node.port())
@@ -117,7 +118,7 @@ final class Nodes implements AutoCloseable {
     return Footprint.of(all().stream().map(node -> node.pid().orElseThrow()).toList());
   }
 
-  /// Kills the nodes, because nobody needs what an orderly stop would save.
+  /// Kills the nodes, because the data that a graceful shutdown would save is not needed.
   @Override
   public void close() throws IOException {
     try {

@@ -15,17 +15,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Calls the API of a node as its administrator.
+/// Sends requests to a node's REST API as the administrator.
 ///
-/// Owner: the main thread. Limits: [#CALLS] calls of each kind, one after another.
+/// Owner: the main thread. Limits: [#CALLS] sequential requests to each measured endpoint.
 final class Operator {
   private static final int CALLS = 500;
-  private static final int CALLS_BEFORE = 100; // that are not measured
+  private static final int CALLS_BEFORE = 100; // warm-up requests, not measured
   static final String PASSWORD = "for-this-run-0nly";
   private static final Pattern TOKEN = Pattern.compile("\"token\":\"([^\"]+)\"");
   private static final Pattern NEXT = Pattern.compile("\"next\":\"([^\"]+)\"");
 
-  /// @param path with `%s` where the cursor of the page before goes
+  /// @param path the request path, with `%s` as the placeholder for the cursor from the previous
+  ///   page
   private record Call(String title, String method, String path, @Nullable String body) {}
 
   private final HttpClient http =
@@ -39,7 +40,7 @@ final class Operator {
     this.token = signIn();
   }
 
-  /// Measures each kind of call.
+  /// Measures the response time of each endpoint, and returns the results as a table.
   String callTable(String when, int sessions) throws IOException, InterruptedException {
     int middleClient = sessions / 2;
     List<Call> calls =
@@ -72,7 +73,7 @@ final class Operator {
     for (Call call : calls) {
       System.err.println(when + ": " + call.title());
       if (sessions == 0 && call.path().contains("/clients/")) {
-        continue; // nobody is there
+        continue; // there is no client to look up
       }
       double[] millis = times(call);
       rows.add(
@@ -99,7 +100,7 @@ final class Operator {
         millis[i] = (System.nanoTime() - startNanos) / 1e6;
       }
       Matcher next = NEXT.matcher(response);
-      cursor = next.find() ? next.group(1) : null; // behind the last page the first again
+      cursor = next.find() ? next.group(1) : null; // after the last page, start again at the first
     }
     Arrays.sort(millis);
     return millis;

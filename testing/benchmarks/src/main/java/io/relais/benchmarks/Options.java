@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/// What the command line of `testing/benchmarks/run` asks for.
+/// The command-line options of `testing/benchmarks/run`.
 record Options(
     int rounds,
     List<String> scenarios,
@@ -66,7 +66,7 @@ record Options(
         line.flag("--pin"));
   }
 
-  /// `all` stands for each of them; none is measured twice.
+  /// Expands `all` to the list of brokers, and removes duplicates.
   private static List<String> brokers(List<String> words) {
     return words.stream()
         .flatMap(word -> word.equals("all") ? Bench.SIDE_BY_SIDE.stream() : Stream.of(word))

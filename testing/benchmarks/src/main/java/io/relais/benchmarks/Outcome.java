@@ -3,11 +3,12 @@ package io.relais.benchmarks;
 import java.io.IOException;
 import java.util.Optional;
 
-/// What became of one run of one scenario against one broker.
+/// The result of one run of one scenario against one broker.
 sealed interface Outcome {
   record Measured(LoadReport report) implements Outcome {}
 
-  /// It does not count; the report is there if the generator got as far as that.
+  /// A failed run, whose figures are not used. The report is present if the load generator printed
+  /// one.
   record Failed(String reason, Optional<LoadReport> report) implements Outcome {}
 
   default LoadReport orThrow() throws IOException {

@@ -2,7 +2,7 @@ package io.relais.benchmarks;
 
 import java.util.List;
 
-/// What is put before a command to keep broker and generator on different processors.
+/// The command prefixes that pin the broker and the load generator to different processors.
 record Pinning(List<String> broker, List<String> generator) {
   static final Pinning NONE = new Pinning(List.of(), List.of());
 
@@ -11,7 +11,7 @@ record Pinning(List<String> broker, List<String> generator) {
     generator = List.copyOf(generator);
   }
 
-  /// The first half of the processors for the broker, the rest for the generator.
+  /// Assigns the first half of the processors to the broker, and the rest to the load generator.
   static Pinning halves(int processors) {
     if (processors < 2) {
       throw new UsageError("--pin needs at least 2 processors, this machine has " + processors);

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The processes that take a value from MQTT to a chart. Topics are `plant/SITE/MACHINE`.
+/// The processes that carry a value from an MQTT message to a chart. Topics have the form
+/// `plant/SITE/MACHINE`.
 ///
 /// Owner: the main thread.
 sealed interface Pipeline extends AutoCloseable {
@@ -20,20 +21,21 @@ sealed interface Pipeline extends AutoCloseable {
 
   List<Long> pids();
 
-  /// The rows that a query finds.
+  /// Returns the number of stored rows that a query can see.
   long count() throws IOException, InterruptedException;
 
-  /// Queries the field `value` of one machine, and returns the answer as JSON.
+  /// Queries the `value` field of one machine, and returns the JSON response.
   String curve(String machine, String aggregate, long fromMillis, long toMillis, int stepSeconds)
       throws IOException, InterruptedException;
 
-  /// The bytes of the stored values in their compressed form. Only [#close] may follow.
+  /// Returns the size in bytes of the stored values after compression. Only [#close] may be called
+  /// afterwards.
   long finalBytes() throws IOException, InterruptedException;
 
   @Override
   void close() throws IOException;
 
-  /// The values of all pairs `[time, value]` in an answer.
+  /// Returns the values of all `[time, value]` pairs in a JSON response.
   static double[] values(String json) {
     return Pattern.compile("\\[[\\d.E]+,([-\\d.eE+]+)]")
         .matcher(json)
@@ -42,13 +44,14 @@ sealed interface Pipeline extends AutoCloseable {
         .toArray();
   }
 
-  /// A file that disappears meanwhile counts as empty.
+  /// Returns the size of a file or directory tree. A file that is deleted during the scan counts as
+  /// empty.
   private static long size(File file) {
     File[] below = file.listFiles();
     return below == null ? file.length() : Arrays.stream(below).mapToLong(Pipeline::size).sum();
   }
 
-  /// Relais alone.
+  /// A pipeline that consists of a single Relais node.
   record Node(RunningBroker broker, Operator operator, Path directory) implements Pipeline {
     static Node start(Bench bench, Path directory, List<String> settings)
         throws IOException, InterruptedException {
@@ -88,7 +91,7 @@ sealed interface Pipeline extends AutoCloseable {
           null);
     }
 
-    /// A counter of the only rule; 0 without a rule.
+    /// Returns a counter of the node's only data rule, or 0 if there is no rule.
     long counter(String name) throws IOException, InterruptedException {
       Matcher found =
           Pattern.compile("\"" + name + "\":(\\d+)")
@@ -109,7 +112,7 @@ sealed interface Pipeline extends AutoCloseable {
     }
   }
 
-  /// mosquitto, the [Forwarder] and InfluxDB.
+  /// A pipeline that consists of mosquitto, the [Forwarder] and InfluxDB.
   record Chain(
       RunningBroker broker, Process forwarder, RunningBroker influx, Path stored, HttpClient http)
       implements Pipeline {
@@ -180,7 +183,8 @@ sealed interface Pipeline extends AutoCloseable {
               .formatted(aggregate, machine, fromMillis, toMillis, stepSeconds));
     }
 
-    /// InfluxDB compresses its log when it is idle, not when it stops.
+    /// Waits until InfluxDB has compacted its WAL, which it does when it is idle but not when it
+    /// stops.
     @Override
     public long finalBytes() throws IOException, InterruptedException {
       for (int waited = 0; size(stored.resolve("wal").toFile()) > 0; waited++) {

@@ -4,19 +4,20 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.stream.IntStream;
 
-/// The home cell of each client. A hash gives the client a slot, and a table gives the slot a cell.
+/// Assigns each client to a home cell. A hash maps the client to a slot, and a table maps the slot
+/// to a cell.
 ///
-/// Owner: any thread; it does not change.
+/// Owner: any thread, because the object is immutable.
 final class Placement {
   static final int SLOTS = 4096;
   static final int PART_CLIENTS = 10_000;
 
   enum Rule {
-    /// The remainder of the slot is the cell, so nobody has to keep a table.
+    /// The cell is the slot modulo the number of cells, so no table has to be maintained.
     MODULO("client ID, modulo"),
     CLIENT("client ID, table"),
     SITE("site, table"),
-    /// A large site is cut into parts of [#PART_CLIENTS].
+    /// Places clients by site, but splits a large site into parts of [#PART_CLIENTS] clients.
     PART("part of a site, table");
 
     final String label;
@@ -40,7 +41,8 @@ final class Placement {
     this.cellOf = cellOf;
   }
 
-  /// A table gives the slots to the emptiest cell, the largest slot first.
+  /// Creates a placement. The rules that use a table assign each slot to the emptiest cell,
+  /// starting with the largest slot.
   static Placement of(Population population, Rule rule, int cells) {
     short[] slotOf = new short[population.clients()];
     int[] slotSizes = new int[SLOTS];
@@ -72,7 +74,8 @@ final class Placement {
     return new Placement(rule, cells, slotOf, slotSizes, cellOf);
   }
 
-  /// With a table, the new cell takes slots from the cells that have more than their share.
+  /// Returns the placement after one cell is added. With a table, the new cell takes slots from the
+  /// cells that have more than their share.
   Placement withAnotherCell() {
     if (rule == Rule.MODULO) {
       return new Placement(rule, cells + 1, slotOf, slotSizes, modulo(cells + 1));
@@ -116,7 +119,8 @@ final class Placement {
     return Arrays.stream(sizes()).max().orElseThrow();
   }
 
-  /// The clients that have another home in `next`, which was made from this placement.
+  /// Returns the number of clients that have a different home cell in `next`, which must be derived
+  /// from this placement.
   int movedIn(Placement next) {
     return IntStream.range(0, SLOTS)
         .filter(slot -> cellOf[slot] != next.cellOf[slot])

@@ -11,11 +11,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// A client that publishes numbers as JSON at a fixed rate, on each of its topics in turn:
-/// something to look at, where `mqttload` sends bytes of its own.
+/// A client that publishes numbers as JSON at a fixed rate, to each of its topics in turn. Unlike
+/// the binary payloads of `mqttload`, these give the dashboard something to display.
 ///
-/// Owner: its thread; any thread may ask. Limits: QoS 0; what it could not send in time it sends
-/// later, [#BURST] at a time.
+/// Owner: its own thread. The getters may be called from any thread. Limits: QoS 0 only; messages
+/// that could not be sent on time are sent later, [#BURST] at a time.
 final class Plant implements AutoCloseable {
   private static final int BURST = 10;
 
@@ -58,7 +58,7 @@ final class Plant implements AutoCloseable {
     return sent;
   }
 
-  /// Why it ended before it was told to, if it did.
+  /// Returns the error that stopped the client before it was closed, if any.
   Optional<IOException> failure() {
     return Optional.ofNullable(failure);
   }
@@ -99,7 +99,7 @@ final class Plant implements AutoCloseable {
     body.write(0); // no properties
     body.writeBytes(payload.getBytes(StandardCharsets.UTF_8));
     out.write(0x30);
-    out.write(body.size()); // below 128
+    out.write(body.size()); // the remaining length is below 128, so it fits in one byte
     out.writeBytes(body.toByteArray());
   }
 

@@ -8,12 +8,13 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Function;
 
-/// All runs at one size of what grows, against one broker: one row of a table of
+/// All runs against one broker at one size of a [Growth]. This is one row in a table of
 /// `testing/benchmarks/scale`.
 ///
-/// As in a `Cell`, one failed run leaves the point without figures.
+/// As with a `Cell`, a point has no figures if any of its runs failed.
 record Point(Growth kind, int size, Load load, String broker, List<Outcome> outcomes) {
-  /// Above this share of a processor the generator's thread, not the broker, sets the rate.
+  /// If the load generator's thread uses more than this share of a processor, the generator limits
+  /// the rate, not the broker.
   private static final double GENERATOR_BUSY = 0.95;
 
   Point {
@@ -43,7 +44,7 @@ record Point(Growth kind, int size, Load load, String broker, List<Outcome> outc
         case Outcome.Failed failed -> {}
       }
     }
-    // A median of some of the runs would hide the others.
+    // A median of only some runs would hide that the other runs have no value.
     return values.size() == outcomes.size() ? Spread.of(values) : Optional.empty();
   }
 
@@ -53,8 +54,8 @@ record Point(Growth kind, int size, Load load, String broker, List<Outcome> outc
         .orElse(OptionalDouble.empty());
   }
 
-  /// The cost here as a multiple of that at the smallest size, for the same broker and load: 1 is
-  /// flat. Empty where either has no such figure.
+  /// Returns this point's cost as a multiple of the cost at the smallest size, for the same broker
+  /// and load. 1 means no growth. The result is empty if either point lacks the figure.
   OptionalDouble growth(Column cost, List<Point> points) {
     return points.stream()
         .filter(point -> point.isBeside(this))
@@ -63,14 +64,14 @@ record Point(Growth kind, int size, Load load, String broker, List<Outcome> outc
         .orElse(OptionalDouble.empty());
   }
 
-  /// Whether it is the same load on the same broker, maybe at another size.
+  /// Whether `other` has the same load and broker as this point, at any size.
   boolean isBeside(Point other) {
     return kind.name().equals(other.kind.name())
         && load.label().equals(other.load.label())
         && broker.equals(other.broker);
   }
 
-  /// Whether it is another load of the same size on the same broker.
+  /// Whether `other` has the same size and broker as this point, but a different load.
   private boolean isAnotherLoadOf(Point other) {
     return kind.name().equals(other.kind.name())
         && size == other.size

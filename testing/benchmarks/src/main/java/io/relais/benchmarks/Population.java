@@ -6,10 +6,11 @@ import java.util.random.RandomGenerator;
 /// The clients of a simulated installation, numbered site by site. The sizes of the sites follow
 /// Zipf's law.
 ///
-/// Owner: any thread; it does not change.
+/// Owner: any thread, because the object is immutable.
 final class Population {
   private final int[] siteOf;
-  private final int[] firstOf; // and, at its end, the number of clients
+  // the first client of each site; the last element is the number of clients
+  private final int[] firstOf;
   private final long salt;
 
   Population(int clients, int sites, double skew, int seed) {
@@ -46,17 +47,17 @@ final class Population {
     return client - firstOf[site(client)];
   }
 
-  /// Any client of the same site.
+  /// Returns a random client from the same site as `client`.
   int neighbor(int client, RandomGenerator random) {
     return firstOf[site(client)] + random.nextInt(size(site(client)));
   }
 
-  /// Stands for a good hash of a name. It is never negative.
+  /// Simulates a well-distributed hash of a name. The result is never negative.
   int hash(long name) {
     return (int) (mix(name + salt) >>> 33);
   }
 
-  /// SplitMix64.
+  /// The mixing function of SplitMix64.
   private static long mix(long value) {
     long bits = (value + 1) * 0x9E3779B97F4A7C15L;
     bits = (bits ^ (bits >>> 30)) * 0xBF58476D1CE4E5B9L;

@@ -11,12 +11,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/// What the programs of this module have in common: the way from their arguments to an exit code.
-/// 0: done, 1: something failed, 2: wrong usage, 130: interrupted.
+/// The shared entry point of this module's programs, which runs a program and maps its outcome to
+/// an exit code: 0 for success, 1 for a failure, 2 for a usage error, and 130 for an interruption.
 final class Program {
-  /// The program itself.
+  /// The main logic of a program.
   interface Body {
-    /// @param root of the repository
+    /// @param root the root directory of the repository
     /// @return the exit code
     int run(Path root, List<String> options, Children children)
         throws IOException, InterruptedException;
@@ -24,11 +24,11 @@ final class Program {
 
   private Program() {}
 
-  /// Ends the JVM.
+  /// Runs a program and then exits the JVM.
   ///
-  /// @param name as users call it, for messages
+  /// @param name the command name that users type, for use in messages
   /// @param usage the output of `--help`
-  /// @param args the root of the repository, and what the user wrote
+  /// @param args the root directory of the repository, followed by the user's arguments
   static void run(String name, String usage, String[] args, Body body) throws InterruptedException {
     Children children = Children.endedAtExit();
     List<String> words = Arrays.asList(args);
@@ -57,8 +57,8 @@ final class Program {
     System.exit(status);
   }
 
-  /// With `--save`, the output of a run that comes to its end replaces the file of this command in
-  /// `testing/benchmarks/results`.
+  /// Runs a program and returns its exit code. With `--save`, the output of a completed run
+  /// replaces this command's file in `testing/benchmarks/results`.
   static int run(
       String name, String usage, Path root, List<String> words, Body body, Children children)
       throws IOException, InterruptedException {

@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// `testing/benchmarks/compare`: what is slower in this working tree than in another commit.
+/// `testing/benchmarks/compare`: finds what is slower in this working tree than in another commit.
 ///
 /// Owner: the main thread.
 final class Regressions {
@@ -143,7 +143,7 @@ final class Regressions {
         String row = (scenario.name() + " " + phase.label()).strip();
         readings.accept(Reading.rate(row + ", each/s", report.number(phase.rate())));
         readings.accept(Reading.cost(row + ", us CPU each", report.number(phase.cpu())));
-        // Without a fixed rate, latency is only the wait in full windows.
+        // Without a fixed rate, latency only measures the time spent waiting in full windows.
         if (scenario.options().contains("-r")) {
           report
               .figure("p99")

@@ -31,11 +31,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// A broker that serves now, and how to reach and to end it.
+/// A running broker, with its address and the methods to stop it.
 ///
-/// Owner: the thread that started it; a daemon thread of its own copies the output into the log.
-/// Limits: those of its stay; three starts (another process may take the free port first), 4 Mi
-/// characters of log.
+/// Owner: the thread that started the broker. A separate daemon thread copies the broker's output
+/// to the log. Limits: the timeouts of its [Stay]; three start attempts (another process may take
+/// the free port first); 4 Mi characters of log.
 final class RunningBroker implements AutoCloseable {
   private static final int STARTS_MAX = 3;
   private static final int LOG_CHARACTERS_MAX = 4 << 20;
@@ -74,14 +74,14 @@ final class RunningBroker implements AutoCloseable {
     this.children = children;
   }
 
-  /// How long a broker may take to get ready and to end, and whether what it stored outlasts it.
+  /// The timeouts for a broker's startup and shutdown, and whether its data is kept after it stops.
   record Stay(Duration toGetReady, Duration toEnd, boolean kept) {
     static final Stay USUAL = new Stay(Duration.ofSeconds(60), Duration.ofSeconds(15), false);
 
-    /// With much stored. Its directory is the caller's to delete.
+    /// For a broker with a large store that is kept. The caller must delete the directory.
     static final Stay KEPT = new Stay(Duration.ofMinutes(10), Duration.ofMinutes(5), true);
 
-    /// With much stored that goes at the end.
+    /// For a broker with a large store that is deleted when the broker stops.
     static final Stay LONG = new Stay(Duration.ofMinutes(10), Duration.ofMinutes(5), false);
   }
 
@@ -159,7 +159,8 @@ final class RunningBroker implements AutoCloseable {
         broker.name() + " did not start in " + STARTS_MAX + " attempts: " + failures.getLast());
   }
 
-  /// Ends with the output; until then it watches for the line that says that the broker is ready.
+  /// Copies the process's output to the log until the output ends. Completes `ready` when a line
+  /// matches `readyLine`.
   private static void copyOutput(
       Process process, Path log, Pattern readyLine, CompletableFuture<Long> ready) {
     String last = "no output";
@@ -185,7 +186,8 @@ final class RunningBroker implements AutoCloseable {
     }
   }
 
-  /// A port of 20000 to 29999, which no client socket gets by chance as it may an ephemeral one.
+  /// Returns a free port from 20000 to 29999. This is outside the ephemeral range, so no client
+  /// socket takes the port by chance.
   static int freePort() throws IOException {
     int lastTaken = 0;
     for (int attempt = 0; attempt < 100; attempt++) {
@@ -209,7 +211,7 @@ final class RunningBroker implements AutoCloseable {
     return port;
   }
 
-  /// Of the port that was free for its administration.
+  /// Returns the free port that was chosen for the broker's admin interface.
   OptionalInt adminPort() {
     return adminPort;
   }
@@ -218,18 +220,18 @@ final class RunningBroker implements AutoCloseable {
     return pid;
   }
 
-  /// From the start of the process to the line that says that it is ready.
+  /// Returns the time from the start of the process until it printed its ready line.
   Duration readyAfter() {
     return readyAfter;
   }
 
-  /// When the process began, by `System.nanoTime()`.
+  /// Returns the `System.nanoTime()` at which the process was started.
   long begun() {
     return begun;
   }
 
-  /// Ends it as a loss of power would end the process, though not the machine; what it stored stays
-  /// as it is.
+  /// Kills the broker without a graceful shutdown, and leaves its data as it is. This simulates a
+  /// power loss for the process, but not for the machine.
   void kill() throws InterruptedException {
     if (process.isPresent()) {
       process.get().destroyForcibly();
@@ -241,7 +243,8 @@ final class RunningBroker implements AutoCloseable {
     return process.map(Process::isAlive).orElse(true);
   }
 
-  /// What it stored goes unless its stay says otherwise, the log stays.
+  /// Stops the broker and deletes its data, unless its [Stay] says to keep the data. The log is
+  /// always kept.
   @Override
   public void close() throws IOException {
     try {

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 
-/// `testing/benchmarks/scale`: how the cost of brokers grows with the size of what they carry, one
-/// table for each kind of growth.
+/// `testing/benchmarks/scale`: measures how the costs of brokers grow with the size of the load,
+/// and prints one table for each kind of growth.
 ///
-/// At each size the brokers alternate, round by round, and each run has a freshly started one.
+/// At each size, the brokers alternate round by round, and each run has a freshly started broker.
 ///
-/// Owner: the main thread. Limits: each run of the generator has five minutes beside its measured
-/// time, each start and each stop of a broker one.
+/// Owner: the main thread. Limits: each run of the load generator may take five minutes beyond its
+/// measured time; each broker start or stop may take one minute.
 final class Scale {
   private static final Duration SPARE = Duration.ofMinutes(5);
 

@@ -2,7 +2,7 @@ package io.relais.benchmarks;
 
 import java.util.List;
 
-/// What the command line of `testing/benchmarks/scale` asks for.
+/// The command-line options of `testing/benchmarks/scale`.
 record ScaleOptions(
     List<Growth> kinds,
     List<String> brokers,

@@ -6,10 +6,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// One kind of load: the generator's options, and which of its figures count.
+/// One kind of load: the load generator's options, and the figures to report.
 ///
-/// `timed` ones run for the time that the command line gives, the others until their work is done.
-/// `ordered` ones let a subscriber see a publisher's messages in the order in which they were sent.
+/// A `timed` scenario runs for the time given on the command line, and other scenarios run until
+/// their work is done. In an `ordered` scenario, a subscriber sees a publisher's messages in the
+/// order in which they were sent.
 record Scenario(
     String name,
     List<String> options,
@@ -18,9 +19,9 @@ record Scenario(
     Set<Need> needs,
     List<Phase> phases) {
 
-  /// A part of the run with a rate and a price of its own, by the generator's names for them. The
-  /// label is empty where there is but one. Figures that only `testing/benchmarks/durability` shows
-  /// have names that begin with `prefix`.
+  /// A part of a run that has its own rate and CPU cost. `rate` and `cpu` are the names of these
+  /// figures in the load generator's report. The label is empty if the scenario has only one phase.
+  /// The names of the figures that only `testing/benchmarks/durability` shows begin with `prefix`.
   record Phase(String label, String rate, String cpu, String prefix) {
     Phase(String label, String rate, String cpu) {
       this(label, rate, cpu, "");
@@ -49,7 +50,8 @@ record Scenario(
     phases = List.copyOf(phases);
   }
 
-  /// What it asks for that a broker does not have; where there is such, the broker is left out.
+  /// Returns the features that this scenario needs and `broker` lacks. If there are any, the broker
+  /// is skipped.
   Set<Need> lackedBy(Broker broker) {
     EnumSet<Need> lacked = EnumSet.noneOf(Need.class);
     lacked.addAll(needs);
@@ -62,8 +64,8 @@ record Scenario(
     return dash < 0 ? name : name.substring(0, dash);
   }
 
-  /// Exact names, families (`p2p` is p2p-q0, p2p-q1 and p2p-q2), `usual` or `all`; in the
-  /// catalogue's order.
+  /// Returns the selected scenarios in catalog order. Each word is an exact name, a family (`p2p`
+  /// selects p2p-q0, p2p-q1 and p2p-q2), `usual` or `all`.
   static List<Scenario> choose(List<String> words) {
     return choose(words, ALL, USUAL);
   }

@@ -21,10 +21,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.DoubleStream;
 
 /// A gateway that publishes the values of 100 machines through one connection. Each value has two
-/// decimals and its own level, drifts at random, and has noise.
+/// decimals and its own baseline, drifts at random, and has noise.
 ///
-/// Owner: one thread at a time; its own thread reads the acknowledgements. Limits: 1,000 messages
-/// are not acknowledged.
+/// Owner: one thread at a time. A separate thread reads the acknowledgements. Limits: at most 1,000
+/// unacknowledged messages.
 final class Sensors implements AutoCloseable {
   static final int MACHINES = 100;
 
@@ -93,8 +93,8 @@ final class Sensors implements AutoCloseable {
     }
   }
 
-  /// For a connection that publishes nothing: counts the messages of a short filter, up to 16 KiB
-  /// each.
+  /// Subscribes to a short filter, and counts the received messages, which may have up to 16 KiB
+  /// each. Use this only on a connection that does not publish.
   void subscribe(String filter) throws IOException, InterruptedException {
     window.acquire();
     byte[] text = filter.getBytes(UTF_8);
@@ -110,11 +110,12 @@ final class Sensors implements AutoCloseable {
     return received.get();
   }
 
-  /// Publishes at a fixed rate, with one write a millisecond. If the broker is too slow, it sends
-  /// fewer messages.
+  /// Publishes at a fixed rate, with one socket write per millisecond. If the broker is too slow,
+  /// fewer messages are sent.
   ///
-  /// @param fields 1: a plain number; more: JSON
-  /// @return the milliseconds from when each message was due until its acknowledgement
+  /// @param fields the number of values per message. One value is sent as a plain number, and
+  ///   several as JSON
+  /// @return for each message, the milliseconds from its scheduled time until its acknowledgement
   double[] run(int perSecond, int fields, int qos, double seconds)
       throws IOException, InterruptedException {
     ackMillis = DoubleStream.builder();
@@ -133,7 +134,7 @@ final class Sensors implements AutoCloseable {
     return ackMillis.build().toArray();
   }
 
-  /// Publishes past values as line protocol, 40 in a message, with the machines in turn.
+  /// Publishes historical values in line protocol, 40 per message, cycling through the machines.
   void fill(int machines, long fromMillis, long stepMillis, int steps)
       throws IOException, InterruptedException {
     for (int first = 0; first < steps; first += 40) {
@@ -150,7 +151,7 @@ final class Sensors implements AutoCloseable {
     awaitAcks();
   }
 
-  /// Lets some machines publish in turn at QoS 0, each once in a period.
+  /// Publishes for each machine in turn at QoS 0, so that each machine reports once per `period`.
   void report(int machines, int fields, Duration period, Duration duration)
       throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
@@ -164,15 +165,15 @@ final class Sensors implements AutoCloseable {
     }
   }
 
-  /// Publishes a number as the machine `probe`.
+  /// Publishes a number for the machine named `probe`.
   void probe(int number) throws IOException, InterruptedException {
     publish("plant/s0/probe", Integer.toString(number), 1, System.nanoTime());
     flush();
   }
 
-  /// With QoS 1. It may wait for [#awaitAcks].
+  /// Publishes at QoS 1. The message may stay buffered until [#awaitAcks] is called.
   ///
-  /// @param payload a byte for each character
+  /// @param payload the payload, which is encoded as one byte per character
   void publish(String topic, String payload) throws IOException, InterruptedException {
     publish(topic, payload, 1, System.nanoTime());
   }

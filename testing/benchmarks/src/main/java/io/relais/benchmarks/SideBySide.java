@@ -11,12 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// `testing/benchmarks/run`: the same load on each broker in turn, round by round, and one table of
-/// it all.
+/// `testing/benchmarks/run`: puts the same load on each broker in turn, round by round, and prints
+/// one table of the results.
 ///
-/// Brokers alternate within a scenario, so that whatever else the machine does falls upon all of
-/// them, and every other round goes the other way, so that none always runs behind the same one;
-/// each run has a freshly started broker, so that none inherits another scenario's memory.
+/// The brokers alternate within a scenario, so that other activity on the machine affects all of
+/// them. Every second round reverses the order, so that no broker always runs after the same other
+/// broker. Each run has a freshly started broker, so that it inherits no memory from another
+/// scenario.
 ///
 /// Owner: the main thread.
 final class SideBySide {
@@ -89,7 +90,8 @@ final class SideBySide {
     return cells.stream().anyMatch(Cell::failed) ? 1 : 0;
   }
 
-  /// The order of a round, of which the first is 1.
+  /// Returns the brokers in the order for this round, which is reversed in even rounds. Rounds are
+  /// numbered from 1.
   static <B extends Broker> List<B> inRound(int round, List<B> brokers) {
     return round % 2 == 1 ? brokers : brokers.reversed();
   }

@@ -4,8 +4,9 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Function;
 
-/// The straight line through two measured sizes. What one start takes is in both ends and so falls
-/// out of `perEach`; a figure beyond the larger size is computed, not measured.
+/// The straight line through the measurements at two sizes. The fixed cost of a started broker is
+/// part of both measurements, so it cancels out of `perEach`. A figure beyond the larger size is
+/// extrapolated, not measured.
 record Slope(int least, int most, double atMost, double perEach) {
   Slope {
     if (least >= most) {
@@ -14,7 +15,8 @@ record Slope(int least, int most, double atMost, double perEach) {
     }
   }
 
-  /// Empty where one of the points has no such figure, or both have one size.
+  /// Returns the line through two points, or empty if either point lacks the figure or both have
+  /// the same size.
   static Optional<Slope> of(
       Point smaller, Point larger, Function<LoadReport, OptionalDouble> figure) {
     OptionalDouble low = smaller.median(figure);

@@ -5,7 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/// Where several measurements of one thing lie.
+/// The median and range of several measurements of the same figure.
 record Spread(double median, double min, double max) {
   static Optional<Spread> of(Collection<Double> values) {
     if (values.isEmpty()) {
@@ -18,9 +18,9 @@ record Spread(double median, double min, double max) {
     return Optional.of(new Spread(median, sorted[0], sorted[sorted.length - 1]));
   }
 
-  /// Of what each value is as a multiple of the one that was measured in the same round. Ratios
-  /// first, the median then: what slowed one round down slowed both. Empty where there are no
-  /// pairs.
+  /// Returns the spread of the ratios between each value and the reference from the same round. The
+  /// ratios are computed before the median, because whatever slowed a round down affected both
+  /// measurements. The result is empty if the values cannot be paired.
   static Optional<Spread> ofRatios(List<Double> values, List<Double> references) {
     if (values.size() != references.size() || references.stream().anyMatch(value -> value <= 0)) {
       return Optional.empty();

@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
 
-/// Clients that return after a failure, second by second. The cell admits a fixed number each
-/// second, and refuses the others at once. Refusals cost it nothing, which is optimistic.
+/// Simulates, second by second, the clients that reconnect after a failure. The cell admits a fixed
+/// number per second, and refuses the others at once. Refusals cost the cell nothing, which is
+/// optimistic.
 ///
-/// Limits: ends after [#SECONDS_MAX], even if clients still wait.
+/// Limits: the simulation ends after [#SECONDS_MAX], even if clients are still waiting.
 record Storm(int clients, List<Second> seconds) {
   static final int SECONDS_MAX = 7200;
   static final int PAUSE_SECONDS_MAX = 120;
@@ -18,7 +19,7 @@ record Storm(int clients, List<Second> seconds) {
   enum BackOff {
     FIXED("every second"),
     DOUBLING("doubling"),
-    /// A random pause between one second and that of [#DOUBLING].
+    /// A random pause between one second and the pause that [#DOUBLING] would use.
     JITTER("doubling, random");
 
     final String label;
@@ -28,11 +29,11 @@ record Storm(int clients, List<Second> seconds) {
     }
   }
 
-  /// @param noticeSeconds the clients notice the failure evenly over this time
-  /// @param closedSeconds nobody is admitted during this time
+  /// @param noticeSeconds the period over which the clients notice the failure, evenly spread
+  /// @param closedSeconds the period during which no client is admitted
   record Failure(int clients, int noticeSeconds, int closedSeconds) {}
 
-  /// @param waiting at the end of the second
+  /// @param waiting the number of clients that are still waiting at the end of the second
   record Second(int attempts, int admitted, int waiting) {}
 
   Storm {
@@ -40,7 +41,8 @@ record Storm(int clients, List<Second> seconds) {
   }
 
   static Storm simulate(Failure failure, int rate, BackOff backOff, RandomGenerator random) {
-    // How many clients try in a second, by how often their pause has doubled.
+    // The number of clients that try to connect, indexed by second and by how often their pause has
+    // doubled.
     int[][] due = new int[SECONDS_MAX + PAUSE_SECONDS_MAX][DOUBLINGS + 1];
     for (int client = 0; client < failure.clients(); client++) {
       due[client % failure.noticeSeconds()][0]++;
@@ -75,7 +77,8 @@ record Storm(int clients, List<Second> seconds) {
     return new Storm(failure.clients(), seconds);
   }
 
-  /// Empty if the simulation ended before this share of the clients was back.
+  /// Returns the seconds until this share of the clients had reconnected, or empty if the
+  /// simulation ended first.
   OptionalInt secondsUntil(double share) {
     for (int second = 0; second < seconds.size(); second++) {
       if (clients - seconds.get(second).waiting() >= share * clients) {
@@ -89,7 +92,7 @@ record Storm(int clients, List<Second> seconds) {
     return seconds.get(Math.min(elapsed, seconds.size()) - 1).waiting();
   }
 
-  /// The most attempts in one second, from this second on.
+  /// Returns the highest number of attempts in one second, starting at `second`.
   int peakFrom(int second) {
     return seconds.stream().skip(second).mapToInt(Second::attempts).max().orElse(0);
   }

@@ -16,11 +16,12 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The dashboard in a browser with a fresh profile: nothing in its cache, nobody signed in unless
-/// it is given a session. Counts what it fetches, and sees when something is drawn.
+/// A browser tab that shows the dashboard in a fresh profile. Its cache is empty, and no user is
+/// signed in unless a session is passed in. The tab counts the bytes that it fetches, and detects
+/// when an element is drawn.
 ///
-/// Owner: the main thread, which Playwright wants to be one: events come only while it waits here.
-/// Limits: a page has [#TIMEOUT] to come to rest.
+/// Owner: the main thread, because Playwright requires a single thread. Browser events arrive only
+/// while that thread waits in this class. Limits: a page must settle within [#TIMEOUT].
 final class Tab implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration REST = Duration.ofMillis(500);
@@ -64,10 +65,10 @@ final class Tab implements AutoCloseable {
       dispatchEvent(new PopStateEvent('popstate'));
       """;
 
-  /// What a page may be slowed down to: a phone on a line that is not the best.
+  /// CPU and network throttling, to simulate a phone on a mediocre connection.
   record Slowed(double processor, double megabits, int latencyMillis) {}
 
-  /// What was fetched, compressed and with the headers of the answers.
+  /// The amount of fetched data. The sizes are compressed sizes and include the response headers.
   record Fetched(long fileBytes, long apiBytes, int requests) {
     Fetched since(Fetched before) {
       return new Fetched(
@@ -75,20 +76,20 @@ final class Tab implements AutoCloseable {
     }
   }
 
-  /// @param of the element that it is
+  /// @param of a description of the painted element
   record Paint(double millis, String of) {}
 
-  /// Tasks that kept a page from answering for more than 50 ms.
+  /// The tasks that blocked a page for more than 50 ms.
   record LongTasks(int count, double longestMillis) {}
 
-  /// @param heapBytes what is alive after a collection
+  /// @param heapBytes the size of the live heap after a garbage collection
   /// @param busySeconds see [#busySeconds]
   record Held(long heapBytes, int nodes, int listeners, double busySeconds) {}
 
   private final BrowserContext context;
   private final Page page;
   private final CDPSession tools;
-  private final Map<String, String> underWay = new HashMap<>(); // paths by request
+  private final Map<String, String> underWay = new HashMap<>(); // paths by request ID
   private final Set<String> streams = new HashSet<>();
   private long quietSince = System.nanoTime();
   private long fileBytes;
@@ -118,7 +119,7 @@ final class Tab implements AutoCloseable {
     tools.on("Network.loadingFailed", this::onFailed);
     tools.send("Network.enable");
     JsonObject clock = new JsonObject();
-    clock.addProperty("timeDomain", "threadTicks"); // what it works, however long it waits to
+    clock.addProperty("timeDomain", "threadTicks"); // count the thread's CPU time, not elapsed time
     tools.send("Performance.enable", clock);
     if (slowed != null) {
       JsonObject processor = new JsonObject();
@@ -133,12 +134,13 @@ final class Tab implements AutoCloseable {
     }
   }
 
-  /// @param session what the dashboard keeps of one, as [#session] gives it
+  /// @param session the dashboard's stored session as returned by [#session], or null to start
+  ///   signed out
   static Tab of(Browser browser, String base, @Nullable String session, @Nullable Slowed slowed) {
     return new Tab(browser, base, session, slowed);
   }
 
-  // ---- what somebody does
+  // ---- user actions
 
   Tab load(String path) throws IOException {
     page.navigate(path);
@@ -166,12 +168,12 @@ final class Tab implements AutoCloseable {
         selector);
   }
 
-  /// What the dashboard keeps of the session that was begun here.
+  /// Returns the value that the dashboard stores for the session that was started in this tab.
   String session() {
     return String.valueOf(page.evaluate("sessionStorage.getItem('relais.session')"));
   }
 
-  /// To another page without loading the dashboard again, as its links do.
+  /// Navigates to another page without reloading the dashboard, as its links do.
   ///
   /// @return milliseconds until the selector is drawn
   double turn(String path, String selector) {
@@ -182,13 +184,14 @@ final class Tab implements AutoCloseable {
         List.of(path, selector));
   }
 
-  /// The same, until the page has all that it asks for.
+  /// Navigates to another page without reloading the dashboard, and waits until the page's requests
+  /// are complete.
   void turn(String path) throws IOException {
     page.evaluate("async (to) => { " + TURN + " await drawn(() => true); }", path);
     settle();
   }
 
-  /// Where the navigation leads to.
+  /// Returns the paths of the links in the navigation menu.
   List<String> navigation() {
     return page.locator("nav a.nav-item").all().stream()
         .map(link -> String.valueOf(link.getAttribute("href")))
@@ -199,8 +202,8 @@ final class Tab implements AutoCloseable {
     return page.locator(selector);
   }
 
-  /// Until nothing has been asked for or answered for a while, streams aside, and nothing says that
-  /// it is loading.
+  /// Waits until there has been no request or response for a while, ignoring event streams, and no
+  /// loading indicator is shown.
   void settle() throws IOException {
     long startNanos = System.nanoTime();
     quietSince = startNanos;
@@ -216,7 +219,7 @@ final class Tab implements AutoCloseable {
     }
   }
 
-  /// Looks on.
+  /// Lets the page run for the given time.
   void watch(Duration time) {
     page.waitForTimeout((double) time.toMillis());
   }
@@ -227,28 +230,29 @@ final class Tab implements AutoCloseable {
         .waitFor(new Locator.WaitForOptions().setState(WaitForSelectorState.VISIBLE));
   }
 
-  /// @param script a function that gives a number
+  /// @param script a JavaScript function that returns a number
   double millis(String script, Object argument) {
     return number(page.evaluate(script, argument));
   }
 
-  /// @param script a function that gives numbers
+  /// @param script a JavaScript function that returns an array of numbers
   List<Double> all(String script, Object argument) {
     return ((List<?>) page.evaluate(script, argument)).stream().map(Tab::number).toList();
   }
 
-  // ---- what is measured
+  // ---- measurements
 
   Fetched fetched() {
     return new Fetched(fileBytes, apiBytes, requests);
   }
 
-  /// Of streams that are open, without headers.
+  /// Returns the bytes received on open event streams, without headers.
   long streamBytes() {
     return streamBytes;
   }
 
-  /// Of the last load, up to now or to the first key.
+  /// Returns the largest contentful paint of the last page load, up to now or to the first key
+  /// press.
   Paint largestPaint() throws IOException {
     if (!(page.evaluate("seen.paint") instanceof Map<?, ?> paint)) {
       throw new IOException(page.url() + " has painted nothing that counts");
@@ -256,7 +260,7 @@ final class Tab implements AutoCloseable {
     return new Paint(number(paint.get("at")), String.valueOf(paint.get("of")));
   }
 
-  /// Since the last time that it was asked.
+  /// Returns the long tasks since the previous call.
   LongTasks longTasks() {
     List<Double> found =
         all(
@@ -265,8 +269,8 @@ final class Tab implements AutoCloseable {
     return new LongTasks(found.get(0).intValue(), found.get(1));
   }
 
-  /// Collects garbage first, which keeps the page from working: what that takes is not among its
-  /// long tasks.
+  /// Returns the page's memory use after a garbage collection. The collection blocks the page, but
+  /// it is not counted as a long task.
   Held held() {
     tools.send("HeapProfiler.collectGarbage");
     long heap = tools.send("Runtime.getHeapUsage").get("usedSize").getAsLong();
@@ -280,7 +284,7 @@ final class Tab implements AutoCloseable {
         figure(figures, "TaskDuration"));
   }
 
-  /// Of a processor, that the thread of the page has worked since it was loaded.
+  /// Returns the CPU time that the page's thread has used since the page was loaded.
   double busySeconds() {
     return figure(figures(), "TaskDuration");
   }
@@ -309,7 +313,7 @@ final class Tab implements AutoCloseable {
     throw new IllegalStateException("the page gave " + value + " and no number");
   }
 
-  // ---- what the browser tells
+  // ---- browser events
 
   private void onRequest(JsonObject event) {
     String url = event.getAsJsonObject("request").get("url").getAsString();
@@ -338,7 +342,7 @@ final class Tab implements AutoCloseable {
   private void onFinished(JsonObject event) {
     String path = underWay.remove(id(event));
     long bytes = event.get("encodedDataLength").getAsLong();
-    if (path != null && bytes > 0) { // nothing comes from the network where the cache has it
+    if (path != null && bytes > 0) { // a cached response transfers no bytes
       requests++;
       if (path.startsWith("/api/")) {
         apiBytes += bytes;

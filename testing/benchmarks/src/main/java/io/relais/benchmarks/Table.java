@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/// Text in columns: the first two to the left, figures to the right, what is behind them to the
-/// left.
+/// A plain-text table. The first `leading` and the last `trailing` columns are left-aligned. The
+/// columns between them hold figures and are right-aligned.
 record Table(List<String> head, List<List<String>> rows, int leading, int trailing) {
   private static final String NOTHING = "-";
 
@@ -63,7 +63,7 @@ record Table(List<String> head, List<List<String>> rows, int leading, int traili
     return cell.failed() ? "FAILED" : spread(cell.rate());
   }
 
-  /// The table of `testing/benchmarks/durability`.
+  /// Returns the table that `testing/benchmarks/durability` prints.
   static Table ofDurability(List<Cell> cells) {
     List<String> head =
         List.of(
@@ -149,7 +149,7 @@ record Table(List<String> head, List<List<String>> rows, int leading, int traili
     return spread.map(s -> figure(s.median())).orElse(NOTHING);
   }
 
-  /// About three digits that mean something.
+  /// Formats a number with about three significant digits.
   static String figure(double value) {
     double size = Math.abs(value);
     String format = size < 1 ? "%.3f" : size < 10 ? "%.2f" : size < 100 ? "%.1f" : "%,.0f";

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Loads whose cost must not grow faster than their size. Each needs a new node, and gives
-/// milliseconds.
+/// Loads whose cost must not grow faster than their size. Each load needs a new node, and returns
+/// its cost in milliseconds.
 record TelemetryGrowth(Pipeline.Node node, Sensors gateway) {
   private static final Pattern BACKLOG = Pattern.compile("\"backlog\":[1-9]");
 
@@ -20,7 +20,7 @@ record TelemetryGrowth(Pipeline.Node node, Sensors gateway) {
     double run(TelemetryGrowth on, int size) throws IOException, InterruptedException;
   }
 
-  /// @param size the smaller one; the other is ten times that
+  /// @param size the smaller of the two measured sizes. The other is ten times as large
   record Load(String title, int size, Measurement measurement) {}
 
   static final List<Load> LOADS =
@@ -64,7 +64,7 @@ record TelemetryGrowth(Pipeline.Node node, Sensors gateway) {
         80_000, i -> "spBv1.0/g/DDATA/e/" + i % devices, sized(2, number(2, 0) + number(10, 7)));
   }
 
-  /// A field of Protobuf with less than 128 bytes.
+  /// Encodes a length-delimited Protobuf field of fewer than 128 bytes.
   private static String sized(int field, String bytes) {
     return Character.toString(field << 3 | 2) + (char) bytes.length() + bytes;
   }
@@ -115,7 +115,7 @@ record TelemetryGrowth(Pipeline.Node node, Sensors gateway) {
     put("boards/small", "{'tiles': [" + joined(1, tile) + "]}");
     var large = new FutureTask<>(() -> get("boards/large"));
     Thread.startVirtualThread(large);
-    Thread.sleep(30); // its head start
+    Thread.sleep(30); // gives the large board's request a head start
     long startNanos = System.nanoTime();
     get("boards/small");
     long nanos = System.nanoTime() - startNanos;
@@ -127,7 +127,8 @@ record TelemetryGrowth(Pipeline.Node node, Sensors gateway) {
     return nanos / 1e6;
   }
 
-  /// The least of five rounds.
+  /// Publishes the messages in five rounds, and returns the lowest CPU time of a round in
+  /// milliseconds.
   private double cpu(int messages, IntFunction<String> topic, String payload)
       throws IOException, InterruptedException {
     long minMillis = Long.MAX_VALUE;

@@ -12,7 +12,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.DoubleStream;
 
-/// `testing/benchmarks/telemetry`: what it costs to store and query sensor values.
+/// `testing/benchmarks/telemetry`: measures the cost of storing and querying sensor values.
 ///
 /// Owner: the main thread.
 final class TelemetryLoad {
@@ -170,7 +170,8 @@ final class TelemetryLoad {
         (double) pipeline.finalBytes() / stored / load.fields());
   }
 
-  /// Gives up when no row has arrived for ten seconds.
+  /// Waits for `expected` rows, and returns the number that arrived. Gives up when no row has
+  /// arrived for ten seconds.
   private static long awaitRows(Counter arrived, long expected)
       throws IOException, InterruptedException {
     long stored = 0;
@@ -244,7 +245,8 @@ final class TelemetryLoad {
         "max ms");
   }
 
-  /// Publishes rising numbers while the load runs, and keeps asking for the highest.
+  /// Publishes increasing numbers while the load runs, and repeatedly queries the highest one.
+  /// Returns the milliseconds until each number was visible.
   private double[] probe(Pipeline pipeline, Sensors probe, Future<?> load)
       throws IOException, InterruptedException {
     long warmNanos = System.nanoTime() + (long) (asked.warmSeconds() * 1e9);
@@ -342,7 +344,7 @@ final class TelemetryLoad {
         "backlog");
   }
 
-  /// Twice, to show how much the times vary by themselves.
+  /// Measures the acknowledgement times twice, to show how much they vary between identical runs.
   private void acks(String state, Pipeline.Node node, Sensors sensors)
       throws IOException, InterruptedException {
     for (int i = 0; i < 2; i++) {
@@ -459,7 +461,7 @@ final class TelemetryLoad {
       try (Pipeline pipeline = start(name)) {
         year.fill(pipeline);
         failed |= awaitRows(pipeline::count, MeterYear.READINGS) != MeterYear.READINGS;
-        Thread.sleep(30_000); // both work in the background after a load
+        Thread.sleep(30_000); // both pipelines do background work after a bulk load
         double[][] millis = new double[2][21];
         for (int i = 0; i < 2 * millis[0].length; i++) {
           long startNanos = System.nanoTime();

@@ -1,6 +1,6 @@
 package io.relais.benchmarks;
 
-/// The command line asks for something that cannot be; the message says what would be right.
+/// Thrown when the command line is invalid. The message says what would be valid.
 final class UsageError extends RuntimeException {
   UsageError(String message) {
     super(message);

@@ -4,18 +4,18 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// Whether one broker differs from another by more than the noise of their rounds.
+/// The result of comparing two brokers: whether they differ by more than the noise between rounds.
 enum Verdict {
   BETTER,
   SAME,
-  /// They differ, but the rounds overlap, or are too few to show the noise.
+  /// The brokers differ but their ranges overlap, or there are too few rounds to show the noise.
   UNCLEAR,
   WORSE;
 
   private static final double SAME_RATIO_MAX = 1.1;
   private static final int ROUNDS_MIN = 3;
 
-  /// The values are in the order of the rounds.
+  /// Compares the measurements of two brokers. Both lists must be in round order.
   static Verdict of(List<Double> ours, List<Double> theirs, boolean moreIsBetter) {
     Optional<Spread> ratios = Spread.ofRatios(ours, theirs);
     if (ratios.isEmpty() || ours.size() < ROUNDS_MIN) {

@@ -36,18 +36,19 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/// The way out of a PUBLISH of 256 bytes at QoS 1: made for its subscribers by a [Delivery],
-/// gathered in an [Outbox], and passed to the channel at the end of the loop's turn, 64 messages
-/// each. The channel has no socket below it, so the system call is not in the figures.
+/// Measures the output path of a 256-byte PUBLISH at QoS 1. A [Delivery] encodes the message for
+/// its subscribers, and an [Outbox] collects the packets and passes them to the channel at the end
+/// of the loop's turn. Each turn has 64 messages. The channel has no socket, so the figures exclude
+/// the system call.
 ///
-/// Owner: JMH's one thread, which is the loop as well.
+/// Owner: JMH's single thread, which also acts as the loop.
 @State(Scope.Benchmark)
 public class OutputBenchmark {
   private static final int TURN = 64;
   private static final int PAYLOAD = 256;
   private static final String TOPIC = "load/p2p/7";
 
-  /// Of the subscriber; the publisher speaks 3.1.1.
+  /// The subscriber's protocol version. The publisher uses MQTT 3.1.1.
   @Param({"MQTT_3_1_1", "MQTT_5"})
   private ProtocolVersion version = ProtocolVersion.MQTT_3_1_1;
 
@@ -125,7 +126,8 @@ public class OutputBenchmark {
     return endTurn();
   }
 
-  /// @return how many bytes went to the channel; a turn that lost some would be measured as fast
+  /// @return the number of bytes written to the channel. It is checked, because a turn that lost
+  ///   messages would appear fast
   private int endTurn() {
     channel.runPendingTasks();
     int bytes = 0;

@@ -10,7 +10,7 @@ import io.relais.benchmarks.DashboardLoad.Part;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The command line and the arithmetic of `testing/benchmarks/dashboard`.
+/// Tests the command line and the arithmetic of `testing/benchmarks/dashboard`.
 final class DashboardLoadTest {
   @Test
   void quick_is_where_the_other_options_begin_wherever_it_stands() {

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/// The table of `testing/benchmarks/durability`, from lines that the generator printed in real
-/// runs.
+/// Tests the table of `testing/benchmarks/durability` with reports that the load generator printed
+/// in real runs.
 final class DurableTableTest {
   @Test
   void each_phase_has_its_own_time_latency_and_peak() throws IOException {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Which measurements the words of `testing/benchmarks/micro` choose.
+/// Tests which benchmarks the arguments of `testing/benchmarks/micro` select.
 final class MicroTest {
   private static final String MATCH = "io.relais.benchmarks.micro.TopicTreeBenchmark.match";
   private static final String OUTPUT = "io.relais.broker.OutputBenchmark.messageForMany";

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/// What `--save` writes.
+/// Tests what `--save` writes.
 @Isolated("it replaces standard output")
 final class ProgramTest {
   @TempDir private Path root;

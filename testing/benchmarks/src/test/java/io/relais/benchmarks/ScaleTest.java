@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import org.junit.jupiter.api.Test;
 
-/// The arithmetic of `testing/benchmarks/scale`: sizes, growth, slopes, and what stands beside a
-/// failure.
+/// Tests the arithmetic of `testing/benchmarks/scale`: sizes, growth, slopes, and the output for
+/// failed runs.
 final class ScaleTest {
   private static final Growth FANOUT = Growth.choose(List.of("fanout")).getFirst();
   private static final Growth CONNECTIONS = Growth.choose(List.of("connections")).getFirst();

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// The arithmetic of the table, from lines that the generator printed in real runs.
+/// Tests the table's arithmetic with reports that the load generator printed in real runs.
 final class TableTest {
   private static final Scenario P2P = Scenario.choose(List.of("p2p-q1")).getFirst();
   private static final Scenario FAN_IN = Scenario.choose(List.of("fanin-q1")).getFirst();
@@ -273,7 +273,7 @@ final class TableTest {
         .hasMessageContaining("loopback");
   }
 
-  /// A run that took as many microseconds of CPU for each message.
+  /// Returns one run that took `micros` microseconds of CPU time per message.
   private static List<Outcome> costing(double micros) throws IOException {
     String line =
         lines("p2p-q1-floor.jsonl")

@@ -25,11 +25,12 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `-Drelais.rounds=1000` takes more rounds.
+/// Set `-Drelais.rounds=1000` to run more rounds.
 @EnabledOnOs(OS.LINUX)
 @Tag("modules")
 class LeftoversTest {
-  /// The JDK's own pools come and go.
+  /// Returns the names of all threads, except pool threads such as the JDK's, which start and stop
+  /// on their own.
   private static List<String> threads() {
     return Thread.getAllStackTraces().keySet().stream()
         .map(Thread::getName)
@@ -90,7 +91,7 @@ class LeftoversTest {
             () -> {
               assertThat(threads()).isSubsetOf(threads).noneMatch(name -> name.startsWith("Time"));
               assertThat(descriptors()).isLessThanOrEqualTo(descriptors);
-              // The JVMs of the tests ignore `System.gc()`.
+              // The test JVMs ignore `System.gc()`.
               ManagementFactory.getPlatformMBeanServer()
                   .invoke(
                       new ObjectName("com.sun.management:type=DiagnosticCommand"),

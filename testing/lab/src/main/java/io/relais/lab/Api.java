@@ -14,26 +14,29 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The REST API of the nodes, as an operator uses it.
+/// A client for the nodes' REST API, which it uses as an operator would.
 ///
 /// Owner: any thread.
 final class Api {
-  /// No secret, because nobody else can reach the network of the lab.
+  /// The admin password. It need not be secret, because the lab's network is isolated.
   static final String PASSWORD = "the password of the lab";
 
   static final int PORT = 18083;
 
   private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
 
-  /// Checking a password takes seconds on a busy machine, and each new attempt would add to that.
+  /// The timeout for signing in. It is long because a password check takes seconds on a busy
+  /// machine, and each retry would add to the load.
   private static final Duration SIGN_IN_MAX = Duration.ofSeconds(30);
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private volatile String token = "none";
 
-  /// @param body becomes JSON. Empty: no body
-  /// @throws IOException unless the call succeeds
+  /// Sends a request, and signs in first if the node rejects the token.
+  ///
+  /// @param body the request body, which is sent as JSON, or an empty map for no body
+  /// @throws IOException if the request fails
   JsonNode call(Node node, String method, String path, Map<String, ?> body)
       throws IOException, InterruptedException {
     String used = token;
@@ -45,7 +48,7 @@ final class Api {
     return json(response);
   }
 
-  /// Does nothing if another thread has already replaced the refused token.
+  /// Signs in, unless another thread has already replaced the refused token.
   private synchronized void signIn(Node node, String refused)
       throws IOException, InterruptedException {
     if (token.equals(refused)) {

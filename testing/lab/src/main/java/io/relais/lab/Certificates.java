@@ -10,7 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The certificate that all nodes of the lab use, handled as docs/clustering.md says.
+/// The certificate that all nodes of the lab use. It is created and replaced as described in
+/// docs/clustering.md.
 ///
 /// Owner: the thread of the [Lab].
 final class Certificates {
@@ -18,7 +19,7 @@ final class Certificates {
   private static final String CERTIFICATE = "cluster-lab.crt";
   private static final String KEY = "cluster-lab.key";
 
-  /// A node uses new files after this time.
+  /// The time after which a node has picked up changed certificate files.
   private static final Duration READ_DELAY = Duration.ofSeconds(3);
 
   private final Path made;

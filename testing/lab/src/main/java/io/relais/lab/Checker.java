@@ -11,21 +11,24 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Decides from the events of a history whether the cluster has kept its promises. It knows nothing
-/// else, so it gives the same result for a recorded file as during the run.
+/// Checks the events of a [History] for violations of the cluster's guarantees. The checker uses no
+/// other input, so it gives the same result for a recorded file as during the run.
 ///
-/// Owner: one thread at a time. Limits: a few bits for each message, and [#KEPT_MAX] violations of
-/// each rule.
+/// Owner: one thread at a time. Limits: stores a few bits per message, and the first [#KEPT_MAX]
+/// violations of each rule.
 public final class Checker {
   private static final int KEPT_MAX = 5;
 
-  /// After a refusal, the cluster counts as refusing for this time.
+  /// How long after a refused message the checker assumes that the cluster may still be refusing
+  /// messages.
   private static final long REFUSING_MILLIS = 5_000;
 
   private static final class Topic {
     int sent;
-    final BitSet owed = new BitSet(); // acknowledged, or a will whose client has died
-    final BitSet mayBeLate = new BitSet(); // a refusal may have been lost with its connection
+    // must be delivered: acknowledged messages, and the wills of dead clients
+    final BitSet owed = new BitSet();
+    // may arrive out of order, because a refusal may have been lost with its connection
+    final BitSet mayBeLate = new BitSet();
     BitSet due = new BitSet();
     final Map<String, BitSet> received = new HashMap<>();
     boolean isAckAwaited;
@@ -42,18 +45,20 @@ public final class Checker {
 
   private final Map<String, Topic> topics = new TreeMap<>();
 
-  /// Subscribers and shared groups.
+  /// The names of the subscribers and shared subscription groups.
   private final Set<String> receivers = new TreeSet<>();
 
   private final Map<String, Integer> connacks = new HashMap<>();
 
-  /// For each subscriber with a clean session, its last message.
+  /// For each subscriber with a clean session, the number of the last message that it received.
   private final Map<String, Integer> followed = new HashMap<>();
 
-  /// For each reader, the last message that was acknowledged before it subscribed.
+  /// For each reader of retained messages, the number of the last message that was acknowledged
+  /// before the reader subscribed.
   private final Map<String, Integer> oldestAllowed = new HashMap<>();
 
-  /// For each client, whether it had a newer connection when it began to use an older one.
+  /// For each client, whether it already had a newer connection when it sent a request on an older
+  /// one.
   private final Map<String, Boolean> usesOld = new HashMap<>();
 
   private final List<Violation> violations = new ArrayList<>();
@@ -160,7 +165,8 @@ public final class Checker {
     received.set(number);
   }
 
-  /// MQTT allows going back, if all later messages follow again.
+  /// Checks that a subscriber with a clean session skips no message. MQTT allows an earlier message
+  /// to be repeated, if all later messages follow again.
   private void onFollowed(String actor, String name, int number) {
     int last = followed.getOrDefault(actor, 0);
     if (number > last + 1) {
@@ -170,7 +176,9 @@ public final class Checker {
     followed.put(actor, number);
   }
 
-  /// @param number 0: it got no message
+  /// Checks that a retained message is not stale.
+  ///
+  /// @param number the number of the message, or 0 if the reader got none
   private void onRead(String actor, String name, int number) {
     int oldest = oldestAllowed.getOrDefault(actor, 0);
     if (number < oldest && !topic(name).mayBeLate.get(number)) {
@@ -182,7 +190,8 @@ public final class Checker {
     }
   }
 
-  /// Any node may stop to copy the data of another one. No fault may make its data differ.
+  /// Checks whether a node was allowed to exit. Any node may exit to copy another node's data, but
+  /// no fault may make its data differ from that of the other nodes.
   private void onStopped(String node, int code, String lastLine) {
     boolean hasCause = endangered.contains(node) || lastLine.contains("so far behind");
     String detail = "%s ended with exit code %d: %s".formatted(node, code, lastLine);
@@ -208,7 +217,7 @@ public final class Checker {
     return missing;
   }
 
-  /// The number of deliveries that are due and have not arrived.
+  /// Returns the number of deliveries that are due and have not arrived.
   long backlog() {
     return topics.values().stream()
         .mapToLong(
@@ -219,7 +228,7 @@ public final class Checker {
         .sum();
   }
 
-  /// Whether everything that is due has arrived, and all publishers are served again.
+  /// Whether all due messages have arrived, and the cluster is serving all publishers again.
   public boolean isSettled() {
     return backlog() == 0
         && topics.values().stream().noneMatch(topic -> topic.isAckAwaited || topic.isReadAwaited);
@@ -250,7 +259,7 @@ public final class Checker {
                 "%s did not get %d of %s, first #%d"
                     .formatted(
                         String.join(", ", losers), lost.cardinality(), name, lost.nextSetBit(0)));
-            topic.owed.andNot(lost); // so that they count once
+            topic.owed.andNot(lost); // so that each lost message is counted only once
           }
         });
   }
@@ -262,13 +271,13 @@ public final class Checker {
     }
   }
 
-  /// A copy of the numbers of the messages that were acknowledged on a topic.
+  /// Returns a copy of the set of message numbers that were acknowledged on a topic.
   public BitSet acknowledged(String name) {
     Topic topic = topics.get(name);
     return topic == null ? new BitSet() : BitSet.valueOf(topic.owed.toLongArray());
   }
 
-  /// The first ones of each rule.
+  /// Returns the first [#KEPT_MAX] violations of each rule.
   public List<Violation> violations() {
     return List.copyOf(violations);
   }

@@ -7,11 +7,12 @@ import java.io.IOException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/// What all clients of the lab have in common: a name in the history, and a way to connect.
+/// The parts that all clients of the lab share: a name in the [History], and methods to connect.
 ///
-/// @param number among the clients of its role, from 1
+/// @param number the client's number within its role, starting at 1
 record Client(String role, int number, Options options, History history) {
-  /// Longer than any client is away. Shorter than some clock jumps, which must not end sessions.
+  /// The session expiry. It is longer than any client stays offline, but shorter than some clock
+  /// jumps, which must not make sessions expire.
   private static final int SESSION_EXPIRY_SECONDS = 3_600;
 
   String name() {
@@ -26,7 +27,7 @@ record Client(String role, int number, Options options, History history) {
     history.record(name(), kind, value, text);
   }
 
-  /// A CONNECT with a clean session.
+  /// Returns a builder for a CONNECT packet with a clean session.
   Connecting connecting(String clientId) {
     var builder = new Connecting(version(), clientId).keepAlive(Connection.KEEP_ALIVE_SECONDS);
     if (options.username != null) {
@@ -38,12 +39,12 @@ record Client(String role, int number, Options options, History history) {
     return builder;
   }
 
-  /// Connects to any node, like a client behind a load balancer without health checks.
+  /// Connects to a random node, like a client behind a load balancer without health checks.
   Connection connect(Connecting builder) throws IOException {
     return new Connection(1 + ThreadLocalRandom.current().nextInt(options.nodes), builder.packet());
   }
 
-  /// Connects with its persistent session.
+  /// Connects with this client's persistent session.
   Connection resume() throws IOException {
     Connecting builder = connecting(name()).resuming();
     Connection connection =
@@ -52,7 +53,8 @@ record Client(String role, int number, Options options, History history) {
     return connection;
   }
 
-  /// When a client that connects now will drop its connection, as [System#nanoTime].
+  /// Returns a random [System#nanoTime] at which a client that connects now should drop its
+  /// connection.
   static long leavingNanos() {
     int millis = ThreadLocalRandom.current().nextInt(100, 15_000);
     return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);

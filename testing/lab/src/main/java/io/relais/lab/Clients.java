@@ -14,8 +14,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 
-/// The load on the cluster. Each client has a thread, and connects again whenever its connection
-/// ends. Those with an odd number speak MQTT 5, and the others 3.1.1.
+/// The clients that put load on the cluster. Each client has its own thread, and reconnects
+/// whenever its connection ends. Clients with an odd number use MQTT 5, and the others use 3.1.1.
 ///
 /// Owner: the thread of the [Lab].
 final class Clients {
@@ -43,8 +43,8 @@ final class Clients {
     this.threads = threads;
   }
 
-  /// @param isFaulty one subscriber stays away meanwhile. So it can get the messages of this time
-  ///   only if the cluster has stored them
+  /// @param isFaulty whether a fault is active. One subscriber stays offline during faults, so it
+  ///   can get the messages from that period only if the cluster has stored them
   void startSubscribers(BooleanSupplier isFaulty) {
     start("s", 2, client -> subscriber(client, "", () -> false));
     start("absent", 1, client -> subscriber(client, "", isFaulty));
@@ -57,7 +57,8 @@ final class Clients {
     return subscriber::visit;
   }
 
-  /// How many messages of the publishers, the writer and the keeper can await an acknowledgement.
+  /// Returns the maximum number of unacknowledged messages of the publishers, including the
+  /// `writer` and `keeper` clients that publish retained messages.
   static int inFlightMax(Options options) {
     return PUBLISHERS * Publisher.window((double) options.rate / PUBLISHERS)
         + Publisher.window(RETAINED_PER_SECOND)
@@ -68,12 +69,12 @@ final class Clients {
     return subscribers.stream().allMatch(Subscriber::isSubscribed);
   }
 
-  /// Why a connection has ended last.
+  /// Returns the reason for the most recent connection failure.
   String lastFailure() {
     return lastFailure;
   }
 
-  /// Lowers the rate to [Options#LIGHT_RATE], or raises it again.
+  /// Lowers the publish rate to [Options#LIGHT_RATE], or restores the normal rate.
   void goLight(boolean light) {
     isLight = light;
   }
@@ -139,8 +140,9 @@ final class Clients {
     }
   }
 
-  /// Subscribes again and again, because each SUBSCRIBE brings the retained message. Each node has
-  /// its own reader, which stays. A node that is cut off would accept no new one.
+  /// Subscribes repeatedly, because each SUBSCRIBE delivers the retained message. Each node has its
+  /// own reader, which stays connected, because a node that is cut off would not accept a new
+  /// connection.
   private void readRetained(Client client) throws IOException {
     int node = client.number();
     try (var connection = new Connection(node, client.connecting(client.name()).packet())) {
@@ -159,9 +161,10 @@ final class Clients {
     }
   }
 
-  /// A message that is published just then may come in place of the retained one.
+  /// Reads packets until one of the given type arrives. A message that is published during the
+  /// subscription may arrive instead of the retained message.
   ///
-  /// @return how many messages of both kinds have arrived
+  /// @return the number of messages received, retained or not
   private static int readUntil(Class<? extends Packet> response, Connection from, Client client)
       throws IOException {
     int messages = 0;
@@ -189,7 +192,8 @@ final class Clients {
     }
   }
 
-  /// Connects with a new client ID and a will. It never sends DISCONNECT, and never comes back.
+  /// Connects with a new client ID and a will. The client never sends DISCONNECT and never
+  /// reconnects.
   private void liveAndDie(Client client) throws IOException {
     int number = wills.incrementAndGet();
     Connecting builder = client.connecting("mortal-" + number);

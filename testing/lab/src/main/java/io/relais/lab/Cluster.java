@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
-/// The nodes of the lab, and what an operator does with them.
+/// The nodes of the lab, and the administrative actions that an operator performs on them.
 ///
-/// Owner: the thread of the [Lab]. Each node also has a thread that restarts it, and one that
+/// Owner: the thread of the [Lab]. Each node also has a thread that restarts it, and a thread that
 /// records its alarms.
 final class Cluster {
   static final int MQTT_PORT = 1883;
@@ -32,7 +32,7 @@ final class Cluster {
   private static final Duration RETRY = Duration.ofMillis(100);
   private static final Duration WATCH = Duration.ofSeconds(1);
 
-  /// Something to try until it succeeds.
+  /// An operation that is retried until it succeeds.
   private interface Attempt<T> {
     T run() throws IOException, InterruptedException;
   }
@@ -43,17 +43,18 @@ final class Cluster {
   private final Certificates certificates;
   private final Dns dns;
   private final Path file;
-  private final Map<Integer, Integer> moves = new ConcurrentHashMap<>(); // by node
+  // the number of address changes, by node number
+  private final Map<Integer, Integer> moves = new ConcurrentHashMap<>();
   private final Api api = new Api();
 
-  /// @param program the `relais` command that the nodes begin with
+  /// @param program the `relais` command that the nodes run initially
   Cluster(Options options, Path home, List<String> program, Network network, History history)
       throws IOException {
     this.options = options;
     this.history = history;
     this.certificates = new Certificates(home, program);
     this.dns = new Dns(home, options.nodes);
-    // Always a file, so that the nodes do not find one by themselves.
+    // Always pass a configuration file, so that the nodes do not pick up a default one.
     this.file =
         options.configuration != null
             ? options.configuration
@@ -64,7 +65,8 @@ final class Cluster {
     }
   }
 
-  /// Later settings win: first what the load needs, then those of the user, then ours.
+  /// Returns the command-line options of a node. Later settings override earlier ones. The limits
+  /// that the load needs come first, then the user's settings, and then the lab's own.
   private List<String> settings(int number) {
     List<String> settings = new ArrayList<>(options.limits());
     settings.addAll(options.settings);
@@ -94,7 +96,8 @@ final class Cluster {
     return PEER_PORT + moves.getOrDefault(number, 0) % PEER_PORTS;
   }
 
-  /// Gives a node another address in all settings. Each node reads them at its next start.
+  /// Gives a node a new cluster address in the settings of all nodes. Each node picks up the change
+  /// at its next start.
   void move(Node node) {
     moves.merge(node.number(), 1, Integer::sum);
   }
@@ -115,7 +118,7 @@ final class Cluster {
     return nodes.subList(0, Math.min(nodes.size(), VOTERS_MAX));
   }
 
-  /// Returns when all nodes are ready.
+  /// Starts the cluster, and waits until all nodes are ready.
   void create(Threads threads) throws IOException, InterruptedException, Stuck {
     for (Node node : nodes) {
       threads.repeat(node + " supervisor", WATCH, node::supervise);
@@ -128,7 +131,8 @@ final class Cluster {
     addNonVoters();
   }
 
-  /// Returns when all nodes are ready. The voters must run.
+  /// Adds and starts the non-voting nodes, and waits until all nodes are ready. The voters must be
+  /// running.
   void addNonVoters() throws IOException, InterruptedException, Stuck {
     awaitReady(voters());
     for (Node node : nodes.subList(voters().size(), nodes.size())) {
@@ -167,7 +171,7 @@ final class Cluster {
     }
   }
 
-  /// Waits until a node has said something after a position in its output.
+  /// Waits until a node's output after position `from` contains `words`.
   void awaitOutput(Node node, long from, String words) throws InterruptedException, Stuck {
     insist(
         node + " does not say '" + words + "'",
@@ -179,7 +183,7 @@ final class Cluster {
         });
   }
 
-  /// The time of day on a node.
+  /// Returns the time on a node's system clock.
   Instant clock(Node node) throws IOException, InterruptedException {
     return api.clock(node);
   }

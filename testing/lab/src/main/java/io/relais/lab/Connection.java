@@ -16,11 +16,11 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An MQTT connection to a node. Every way in which it can end is an [IOException].
+/// An MQTT connection to a node. However the connection ends, the result is an [IOException].
 ///
 /// Owner: the thread of its client.
 final class Connection implements AutoCloseable {
-  /// A client that waits longer for an answer goes to another node.
+  /// The response timeout, after which a client switches to another node.
   static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
   static final int KEEP_ALIVE_SECONDS = 5;
@@ -36,13 +36,14 @@ final class Connection implements AutoCloseable {
   private long sentNanos;
   private long heardNanos = System.nanoTime();
 
-  /// Returns when the node has accepted the client.
+  /// Connects, and waits until the node has accepted the client.
   Connection(int node, Packet.Connect connect) throws IOException {
     this.node = Node.name(node);
     this.version = connect.version();
     try {
       socket.setTcpNoDelay(true);
-      socket.setSoLinger(true, 0); // so that closing is like the death of the client
+      // so that closing resets the connection, as if the client had crashed
+      socket.setSoLinger(true, 0);
       socket.setSendBufferSize(1 << 20); // so that sending never blocks
       socket.connect(new InetSocketAddress(Network.address(node), Cluster.MQTT_PORT), DIAL_MILLIS);
       in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
@@ -86,10 +87,10 @@ final class Connection implements AutoCloseable {
                 .toList()));
   }
 
-  /// Also keeps the connection alive.
+  /// Returns the next packet, and sends pings while it waits.
   ///
-  /// @param untilNanos as [System#nanoTime]
-  /// @return null if nothing has arrived until then
+  /// @param untilNanos the deadline as a [System#nanoTime] value
+  /// @return the packet, or null if none arrived before the deadline
   @Nullable Packet receive(long untilNanos) throws IOException {
     while (true) {
       long now = System.nanoTime();
@@ -112,7 +113,7 @@ final class Connection implements AutoCloseable {
     }
   }
 
-  /// Does not keep the connection alive.
+  /// Returns the next packet, or null on timeout. Unlike [#receive], this sends no pings.
   @Nullable Packet read(long withinNanos) throws IOException {
     int first;
     try {

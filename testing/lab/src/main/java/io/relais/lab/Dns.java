@@ -31,7 +31,7 @@ final class Dns {
     return Node.name(number) + ".lab.test";
   }
 
-  /// Lets a JVM use this name server.
+  /// Returns the JVM option that makes a node resolve names with this hosts file.
   String jvmOption() {
     return "-Djdk.net.hosts.file=" + file;
   }
@@ -40,7 +40,8 @@ final class Dns {
     replaceFile(lines.subList(0, 1));
   }
 
-  /// Opening a pipe blocks until it has a writer.
+  /// Makes lookups hang by replacing the hosts file with a named pipe. Opening a pipe blocks until
+  /// it has a writer.
   void hang() throws IOException {
     Commands.run("mkfifo", pipe.toString());
     Files.move(Files.createLink(file.resolveSibling("hosts.new"), pipe), file, ATOMIC_MOVE);
@@ -49,7 +50,7 @@ final class Dns {
   void repair() throws IOException {
     replaceFile(lines);
     if (Files.exists(pipe)) {
-      new RandomAccessFile(pipe.toFile(), "rw").close(); // ends the lookups that hang
+      new RandomAccessFile(pipe.toFile(), "rw").close(); // unblocks the hanging lookups
       Files.delete(pipe);
     }
   }

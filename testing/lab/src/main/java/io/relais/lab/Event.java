@@ -2,66 +2,78 @@ package io.relais.lab;
 
 import java.util.Locale;
 
-/// One line of a [History], like `12.345 p1 acked 17 lab/data/p1/q2`.
+/// One line of a [History], such as `12.345 p1 acked 17 lab/data/p1/q2`.
 ///
-/// @param millis since the start of the run
-/// @param who a client, a node or `lab`
+/// @param millis the time since the start of the run
+/// @param who the name of a client, the name of a node, or `lab`
 public record Event(long millis, String who, Kind kind, int number, String text) {
-  /// What has happened. The comments name the meanings of `number` and `text`.
+  /// The type of an event. Each constant's comment explains what `number` and `text` contain.
   public enum Kind {
-    /// A round begins: its number, its faults.
+    /// A round begins. `number` is the round, and `text` lists its faults.
     ROUND,
     /// The faults of the round have ended.
     HEALED,
-    /// All nodes are ready. Everything that has been acknowledged until now is due.
+    /// All nodes are ready. Every message that has been acknowledged so far is now due for
+    /// delivery.
     DUE,
-    /// What is due and has not arrived is lost.
+    /// The time for delivery is over. Due messages that have not arrived count as lost.
     DEADLINE,
-    /// The cluster did not do what the lab asked for: what that was.
+    /// The cluster did not complete an operation that the lab requested. `text` describes the
+    /// operation.
     STUCK,
-    /// A node has got a fault that may stop it, in this round.
+    /// A node has received a fault that may make it exit during this round.
     ENDANGERED,
-    /// A node has ended by itself: its exit code, its last line.
+    /// A node has exited on its own. `number` is its exit code, and `text` is the last line of its
+    /// output.
     STOPPED,
-    /// A node has raised an alarm: its name.
+    /// A node has raised an alarm. `text` is the alarm's name.
     ALARM,
-    /// A client with a persistent session got a CONNACK: 1 if the session was present, the node.
+    /// A client with a persistent session got a CONNACK. `number` is 1 if the session was present,
+    /// and `text` is the node.
     CONNECTED,
     /// A subscriber got its SUBACK. A member of a shared group is named `GROUP/MEMBER`.
     SUBSCRIBED,
-    /// A message is about to be sent for the first time: its number, its topic.
+    /// A message is about to be sent for the first time. `number` is the message number, and `text`
+    /// is the topic.
     SENT,
-    /// A message got its PUBACK or PUBREC: its number, its topic.
+    /// A message got its PUBACK or PUBREC. `number` is the message number, and `text` is the topic.
     ACKED,
-    /// The same, with an error.
+    /// Like [#ACKED], but the acknowledgement has an error code.
     REFUSED,
-    /// An MQTT 5 client is about to send a message again, because it got no answer: its number, its
-    /// topic. The answer may have been a refusal, so later messages may have overtaken it.
+    /// An MQTT 5 client is about to resend a message, because it got no acknowledgement. The lost
+    /// acknowledgement may have been a refusal, so later messages may have overtaken this one.
+    /// `number` is the message number, and `text` is the topic.
     REPEATED,
-    /// The connection of a client with a will has ended: the will's number, its topic.
+    /// The connection of a client with a will has ended. `number` is the will's message number, and
+    /// `text` is its topic.
     DIED,
-    /// A subscriber has a message: its number, its topic. A QoS 2 message with a packet ID that has
-    /// not been released does not count again.
+    /// A subscriber has received a message. `number` is the message number, and `text` is the
+    /// topic. A repeated QoS 2 message is not recorded again if its packet ID has not been released
+    /// yet.
     RECEIVED,
-    /// A subscriber with a clean session has a message: its number, or 0 for the SUBACK, its topic.
+    /// A subscriber with a clean session has received a message. `number` is the message number, or
+    /// 0 for the SUBACK, and `text` is the topic.
     FOLLOWED,
-    /// A client is about to subscribe, to read a retained message: its topic.
+    /// A client is about to subscribe in order to read a retained message. `text` is the topic.
     READING,
-    /// It got the retained message: its number, its topic.
+    /// A client has received the retained message. `number` is the message number, and `text` is
+    /// the topic.
     READ,
-    /// Its subscription has ended, and brought no message at all: its topic.
+    /// A client's subscription for a retained message has ended without delivering any message.
+    /// `text` is the topic.
     MISSED,
-    /// A connection is about to use its session: 1 for the first connection that got a CONNACK.
+    /// A connection is about to use its session. `number` identifies the connection, where 1 is the
+    /// client's first connection that got a CONNACK.
     USING,
-    /// The node has confirmed that.
+    /// The node has acknowledged the request that followed a [#USING] event.
     USED,
     /// A node has sent something that MQTT does not allow, or that nobody published.
     GARBLED,
-    /// For people. The checker ignores it.
+    /// A note for human readers. The checker ignores it.
     NOTE
   }
 
-  /// @throws IllegalArgumentException if it is not a line of a history
+  /// @throws IllegalArgumentException if `line` is not a valid history line
   static Event parse(String line) {
     String[] words = line.split(" ", 5);
     if (words.length < 4) {

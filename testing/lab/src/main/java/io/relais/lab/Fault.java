@@ -4,8 +4,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/// What the lab can do to a cluster. [Injector] does it, and docs/internals/fault-lab.md describes
-/// it.
+/// The faults that the lab can inject into a cluster. [Injector] implements them, and
+/// docs/internals/fault-lab.md describes them.
 enum Fault {
   KILL(true),
   PARTITION(false),
@@ -39,19 +39,21 @@ enum Fault {
   /// Happens once, in the first round of a run with `--previous`.
   UPGRADE(true);
 
-  /// Whether it ends or pauses processes, or [#isRolling]. A round has at most one such fault.
+  /// Whether the fault stops or pauses processes, or is a rolling fault (see [#isRolling]). A round
+  /// has at most one such fault.
   final boolean endsNodes;
 
   Fault(boolean stopsNodes) {
     this.endsNodes = stopsNodes;
   }
 
-  /// The faults that can be repeated.
+  /// Returns the faults that can be repeated, which are all except [#UPGRADE].
   static List<Fault> all() {
     return Arrays.stream(values()).filter(fault -> fault != UPGRADE).toList();
   }
 
-  /// Whether it takes several steps, and waits for each. That needs a cluster that works.
+  /// Whether the fault is a procedure of several steps that waits for each step to complete. Such a
+  /// fault needs a working cluster.
   boolean isRolling() {
     return switch (this) {
       case ROLLING_RESTART, UPGRADE, MOVE, LOST_MAJORITY, LARGE_MESSAGE, NEW_AUTHORITY -> true;

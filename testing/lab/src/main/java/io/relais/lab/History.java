@@ -8,12 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Function;
 
-/// Puts all events in one order, writes them to a file, and passes them to the [Checker].
+/// Puts all events into a single order, writes them to a file, and passes them to the [Checker].
 ///
-/// A client records a request before it sends it, and an answer after it has received it. So if an
-/// answer comes before a request here, it did so in reality too.
+/// A client records a request before sending it, and a response after receiving it. So if a
+/// response precedes a request in the history, it also did so in reality.
 ///
-/// Owner: its monitor, which also guards the checker.
+/// Owner: this object's monitor, which also guards the checker.
 final class History implements AutoCloseable {
   private final long startNanos = System.nanoTime();
   private final Checker checker = new Checker();
@@ -26,7 +26,7 @@ final class History implements AutoCloseable {
 
   synchronized void record(String actor, Kind kind, int number, String text) {
     if (closed) {
-      return; // the run is over, and its clients are ending
+      return; // the run is over, and its clients are shutting down
     }
     var event = new Event((System.nanoTime() - startNanos) / 1_000_000, actor, kind, number, text);
     try {

@@ -15,14 +15,15 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
-/// Causes a fault, and ends it.
+/// Injects one fault, and later removes it.
 ///
 /// Owner: the thread of the [Lab].
 final class Injector {
   private static final List<Long> CLOCK_JUMPS_SECONDS = List.of(30L, 600L, 7_200L, 86_400L * 400);
 
-  // Before a power cut, syncs are slow, so there is always data that is not synced yet. Before that
-  // of all nodes, they do not end at all. A node that does not wait for them then loses much.
+  // Before a power cut, syncs are slowed down, so that there is always unsynced data. Before a
+  // power cut of all nodes, syncs do not complete at all. A node that does not wait for its syncs
+  // then loses a lot of data.
   private static final Duration SLOW_SYNC = Duration.ofMillis(250);
   private static final Duration ENDLESS_SYNC = Duration.ofMinutes(1);
   private static final Duration STALL = Duration.ofSeconds(15);
@@ -40,11 +41,11 @@ final class Injector {
   private final Node leader;
   private final Deque<Threads.Step> repairs = new ArrayDeque<>();
   private final Client client;
-  private Effect effect = () -> true; // procedures check theirs
+  private Effect effect = () -> true; // multi-step procedures check their own effects
 
   /// @param program the `relais` command of this build
-  /// @param leader at the start of the round
-  /// @param client for faults that publish
+  /// @param leader the leader at the start of the round
+  /// @param client the client for faults that publish messages
   Injector(
       Cluster cluster,
       Network network,
@@ -62,7 +63,9 @@ final class Injector {
     this.leader = leader;
   }
 
-  /// @return what it has done
+  /// Injects a fault.
+  ///
+  /// @return a description of what was done
   String inject(Fault fault) throws IOException, InterruptedException, Stuck {
     List<Node> victims = victims();
     Node victim = victims.getFirst();
@@ -102,20 +105,20 @@ final class Injector {
     };
   }
 
-  /// Whether the fault has reached a node. One that does not would prove nothing.
+  /// Whether the fault has affected a node. A fault without an effect would prove nothing.
   boolean hasEffect() throws IOException, InterruptedException {
     return effect.isSeen();
   }
 
-  /// Ends the fault. It does not wait for the nodes.
+  /// Removes the fault, without waiting for the nodes to recover.
   void heal() throws IOException, InterruptedException {
     while (!repairs.isEmpty()) {
       repairs.pop().run();
     }
   }
 
-  /// All nodes in random order. In half of the cases, the leader comes first. The seed decides the
-  /// roles, whichever node leads.
+  /// Returns all nodes in random order, with the leader first in half of the cases. The seed
+  /// determines the leader's position, regardless of which node is the leader.
   private List<Node> victims() {
     List<Node> nodes = followers();
     Collections.shuffle(nodes, random);
@@ -150,7 +153,7 @@ final class Injector {
     return "kills " + told(nodes);
   }
 
-  /// A kill has an effect if there is something to kill.
+  /// Records that the kill counts as effective if at least one of the nodes is running.
   private void expectEnd(List<Node> nodes) throws IOException {
     boolean any = false;
     for (Node node : nodes) {
@@ -204,9 +207,9 @@ final class Injector {
     return "cuts the power of " + told(nodes);
   }
 
-  /// Lets syncs hang until more messages are acknowledged than can have been on their way before.
-  /// Even weakened nodes wait for the sync of a vote or a new file, so a stall begins a new
-  /// attempt.
+  /// Makes syncs hang until more messages have been acknowledged than could have been in flight
+  /// before. Even nodes with a [Weakening] wait for the sync of a vote or a new file, so the method
+  /// tries again if the acknowledgements stall.
   private void awaitUnsyncedAcks(List<Node> nodes) throws IOException, InterruptedException {
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       nodes.forEach(node -> node.disk().slowSyncs(ENDLESS_SYNC));
@@ -219,7 +222,9 @@ final class Injector {
     throw new IOException("The weakened nodes wait for their disks, so this run proves nothing");
   }
 
-  /// @return false if these acknowledgements have not come within [#STALL]
+  /// Waits for more than `count` further acknowledgements.
+  ///
+  /// @return false if they have not arrived within [#STALL]
   private boolean awaitAcksAbove(int count) throws InterruptedException {
     long before = acks();
     long startNanos = System.nanoTime();
@@ -258,7 +263,7 @@ final class Injector {
     return (from, to) -> from == node.number() || to == node.number();
   }
 
-  /// Clients still reach all nodes.
+  /// Returns a cut that affects only packets between nodes. Clients still reach all nodes.
   private static Damage cutBetweenNodes(BiPredicate<Integer, Integer> affects) {
     return Damage.cut(affects.and((from, to) -> from != Network.CLIENTS && to != Network.CLIENTS));
   }
@@ -359,7 +364,7 @@ final class Injector {
   private String moveClock(Node node) throws IOException, InterruptedException {
     long seconds = CLOCK_JUMPS_SECONDS.get(random.nextInt(CLOCK_JUMPS_SECONDS.size()));
     long ahead = random.nextBoolean() ? seconds : -seconds;
-    node.endanger(); // at a start, it may refuse its own certificate
+    node.endanger(); // when it starts, the node may reject its own certificate
     node.setClock(ahead);
     Thread.sleep(Node.CLOCK_DELAY);
     repairs.push(() -> node.setClock(0));

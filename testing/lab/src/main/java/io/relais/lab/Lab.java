@@ -12,12 +12,13 @@ import java.util.Locale;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 
-/// A run: starts a cluster and its clients, and then plays rounds. Each round injects faults, ends
-/// them, and waits until everything that was acknowledged has arrived. The load never pauses.
+/// One run of the fault lab. It starts a cluster and its clients, and then runs rounds. Each round
+/// injects faults, removes them, and waits until every acknowledged message has arrived. The load
+/// never pauses.
 ///
 /// Owner: the main thread.
 final class Lab {
-  /// Of the lab in the history.
+  /// The name under which the lab records its own events in the history.
   static final String NAME = "lab";
 
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
@@ -47,9 +48,9 @@ final class Lab {
     this.clients = new Clients(options, history, threads);
   }
 
-  /// Returns when the cluster serves all clients.
+  /// Starts the cluster and the clients, and waits until the cluster serves all clients.
   ///
-  /// @throws IOException if it does not, even without a fault
+  /// @throws IOException if the cluster does not serve them, although no fault has been injected
   void start() throws IOException, InterruptedException {
     try {
       cluster.create(threads);
@@ -77,6 +78,8 @@ final class Lab {
     }
   }
 
+  /// Runs one round.
+  ///
   /// @return false if the checker has found a violation
   boolean play(int round, Plan plan) throws IOException, InterruptedException {
     history.record(NAME, Kind.ROUND, round, plan.names());
@@ -96,7 +99,7 @@ final class Lab {
       history.record(NAME, Kind.DUE, round, "");
       awaitBacklog();
       if (hasFailed()) {
-        return false; // without a deadline, because the rest may still be on its way
+        return false; // record no deadline, because the remaining messages may still be in flight
       }
       history.record(NAME, Kind.DEADLINE, round, "");
     } catch (Stuck e) {
@@ -118,8 +121,8 @@ final class Lab {
     return !hasFailed();
   }
 
-  /// Waits as long as the backlog shrinks. The load is light meanwhile, because subscribers on a
-  /// machine that is already busy would never catch up.
+  /// Waits for the due messages for as long as the backlog keeps shrinking. The load is reduced
+  /// meanwhile, because subscribers on a machine that is already busy would never catch up.
   private void awaitBacklog() throws IOException, InterruptedException {
     clients.goLight(true);
     BooleanSupplier isOver = () -> history.ask(Checker::isSettled) || hasFailed();
@@ -156,14 +159,18 @@ final class Lab {
         tell("ends " + fault);
       }
       if (!active.isEmpty()) {
-        await(step, this::hasFailed); // the nodes must recover while the earlier fault lasts
+        // the nodes must recover while the earlier fault is still active
+        await(step, this::hasFailed);
       }
     }
     faulty = false;
     history.record(NAME, Kind.HEALED, 0, "");
   }
 
-  /// @param isFirst otherwise, an earlier fault can shield the victim
+  /// Waits until a fault has had an effect.
+  ///
+  /// @param isFirst whether this is the round's first fault. A later fault need not have an effect,
+  ///   because an earlier fault can shield the affected node
   private void awaitEffect(Fault fault, Injector injector, boolean isFirst)
       throws IOException, InterruptedException {
     long end = System.nanoTime() + (isFirst ? EFFECT_MAX.toNanos() : 0);
@@ -194,7 +201,8 @@ final class Lab {
     }
   }
 
-  /// A weakening can have several symptoms. The run goes on until the intended one appears.
+  /// Whether the checker has found a violation that ends the run. A [Weakening] can have several
+  /// symptoms, so with one, the run continues until the intended violation appears.
   private boolean hasFailed() {
     Weakening bug = options.weakening;
     return history.ask(
@@ -215,7 +223,7 @@ final class Lab {
     return true;
   }
 
-  /// Ends the nodes and deletes their data. Their logs stay.
+  /// Kills the nodes and deletes their data, but keeps their logs.
   void clear() throws IOException, InterruptedException {
     Node.kill(cluster.nodes());
     cluster.nodes().forEach(Node::deleteDisk);

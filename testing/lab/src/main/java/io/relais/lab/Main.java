@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/// The command `relais test --chaos`. It is the first process of its namespace, so all nodes end
-/// when it does.
+/// The `relais test --chaos` command. It runs as the first process of its PID namespace, so all
+/// nodes are killed when it exits.
 public final class Main {
   private static final int PASSED = 0;
   private static final int FAILED = 1;
@@ -95,13 +95,15 @@ public final class Main {
     }
     report(history, home, failed == null ? "" : repetition(failed));
     if (!history.ask(Checker::violations).isEmpty()) {
-      return FAILED; // the data of the nodes stays
+      return FAILED; // keep the nodes' data
     }
     lab.clear();
     return PASSED;
   }
 
-  /// @return the round that has failed, or null
+  /// Runs the rounds.
+  ///
+  /// @return the plan of the round that failed, or null if all passed
   private @Nullable Plan play(Lab lab, Iterator<Plan> plans)
       throws IOException, InterruptedException {
     long start = System.nanoTime();

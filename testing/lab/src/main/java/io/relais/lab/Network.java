@@ -15,34 +15,35 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 
-/// The switch between the machines of the lab. Each machine is a network namespace with one [Tun],
-/// and has the number that its IP address ends with. Every packet passes through here, so it can be
-/// dropped or delayed in each direction. The TCP stacks on both sides are the real ones.
+/// The network switch between the machines of the lab. Each machine is a network namespace with one
+/// [Tun], and its number is the last byte of its IP address. Every packet passes through this
+/// class, so it can be dropped or delayed in either direction. Both sides use the real TCP stack.
 ///
 /// Owner: any thread. Each machine has a thread that forwards its packets.
 final class Network {
-  /// The machine of the lab itself.
+  /// The number of the machine that runs the lab itself and its clients.
   static final int CLIENTS = 100;
 
   private static final int IPV4 = 4;
   private static final int LAST_BYTE_OF_DESTINATION = 19;
 
-  /// A link holds packets for this time before it drops them.
+  /// The maximum queueing delay of a rate-limited link. Packets that would wait longer are dropped.
   private static final long QUEUE_MICROS_MAX = 100_000;
 
-  /// What happens to some packets.
+  /// A rule that drops, delays or rate-limits some packets.
   ///
-  /// Owner: its creator until it is added. Then its monitor guards it.
+  /// Owner: its creator, until the rule is added to the network. After that, its monitor guards it.
   static final class Damage {
     private final BiPredicate<Integer, Integer> affects;
     private final Map<List<Integer>, Long> busyUntilMicros = new HashMap<>(); // by link
     private int lossPercent;
     private int delayMillis;
-    private int megabits; // 0: any number
-    private int port; // 0: any
+    private int megabits; // 0 means unlimited
+    private int port; // 0 means any port
     private volatile boolean hasHit;
 
-    /// @param affects gets the numbers of the sender and the receiver
+    /// @param affects selects the affected packets by the machine numbers of the sender and the
+    ///   receiver
     Damage(BiPredicate<Integer, Integer> affects) {
       this.affects = affects;
     }
@@ -56,13 +57,13 @@ final class Network {
       return this;
     }
 
-    /// Each packet takes 80 to 120 % of the time, so packets also change their order.
+    /// Delays each packet by 80 to 120 % of `millis`, so packets are also reordered.
     Damage delaying(int millis) {
       delayMillis = millis;
       return this;
     }
 
-    /// For each link and direction.
+    /// Limits the bandwidth separately for each link and direction.
     Damage limiting(int megabitsPerSecond) {
       megabits = megabitsPerSecond;
       return this;
@@ -73,12 +74,12 @@ final class Network {
       return this;
     }
 
-    /// Whether it has dropped or delayed a packet.
+    /// Whether this rule has dropped or delayed a packet.
     boolean hasHit() {
       return hasHit;
     }
 
-    /// @return the delay of a packet; -1: it is dropped
+    /// @return the packet's delay in microseconds, or -1 to drop the packet
     private long micros(int from, int to, byte[] packet) {
       if (!affects.test(from, to) || port != 0 && port != destinationPort(packet)) {
         return 0;
@@ -128,13 +129,13 @@ final class Network {
     return "10.77.0." + machine;
   }
 
-  /// @return removes the damage
+  /// @return an action that removes the damage
   Runnable add(Damage damage) {
     damages.add(damage);
     return () -> damages.remove(damage);
   }
 
-  /// Switches a machine on. It knows none of its earlier connections.
+  /// Powers a machine on. The machine has no record of its earlier connections.
   Machine boot(int number) throws IOException {
     Process holder =
         new ProcessBuilder("setsid", "unshare", "--net", "sh", "-c", "echo && exec cat").start();
@@ -145,7 +146,9 @@ final class Network {
     return new Machine(number, holder);
   }
 
-  /// @param process its namespace gets the device
+  /// Connects a machine to the switch with a new network device.
+  ///
+  /// @param process the ID of a process whose network namespace gets the device
   private void plug(int machine, long process) throws IOException {
     String device = "lab" + machine;
     var port = new Tun(device);
@@ -198,22 +201,23 @@ final class Network {
     }
   }
 
-  /// A machine that is switched on.
+  /// A machine that is powered on.
   final class Machine {
     private final int number;
-    private final Process holder; // keeps the namespace while no node runs in it
+    private final Process holder; // keeps the namespace alive while no node runs in it
 
     private Machine(int number, Process holder) {
       this.number = number;
       this.holder = holder;
     }
 
-    /// What runs a command on this machine.
+    /// Wraps a command so that it runs on this machine.
     List<String> command(List<String> command) {
       return inside(holder.pid(), command);
     }
 
-    /// From now on, no packet leaves or reaches it. So nobody learns that its connections end.
+    /// Stops all packets from and to this machine, so its peers are not notified when its
+    /// connections end.
     void unplug() {
       ports.remove(number);
     }

@@ -24,11 +24,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A process of Relais on a machine with its own network, disk and clock.
+/// A Relais process on a simulated machine with its own network, disk and clock.
 ///
-/// Owner: its monitor.
+/// Owner: this object's monitor.
 final class Node {
-  /// A node notices within this time that its clock has been set.
+  /// The maximum time until a node notices that its clock has been set.
   static final Duration CLOCK_DELAY = Duration.ofSeconds(1);
 
   private static final Duration STOP_MAX = Duration.ofSeconds(60);
@@ -45,11 +45,11 @@ final class Node {
   private List<String> program;
   private FaultyDisk disk;
   private long checkedOutputBytes;
-  private Network.@Nullable Machine machine; // null: it has no power
-  private @Nullable Process process; // null: the lab has ended it
+  private Network.@Nullable Machine machine; // null while powered off
+  private @Nullable Process process; // null if the lab has stopped the process
 
   /// @param program the `relais` command
-  /// @param options of `relais start`
+  /// @param options supplies the options for `relais start`
   Node(
       int number,
       Path home,
@@ -101,12 +101,12 @@ final class Node {
     return disk.watched().resolve("data");
   }
 
-  /// Takes effect at the next start.
+  /// Replaces the `relais` command. This takes effect at the next start.
   synchronized void install(List<String> otherProgram) {
     program = otherProgram;
   }
 
-  /// Does not wait until the node is ready.
+  /// Starts the node, without waiting until it is ready.
   synchronized void start() throws IOException {
     if (machine == null) {
       machine = network.boot(number);
@@ -127,7 +127,7 @@ final class Node {
     }
   }
 
-  /// Runs a command of `relais` with the settings of this node.
+  /// Runs a `relais` subcommand with the settings of this node.
   private Process launch(Network.Machine on, String... words) throws IOException {
     Map<String, String> variables = new HashMap<>(disk.environment());
     variables.merge("LD_PRELOAD", faketime.toString(), (first, second) -> first + " " + second);
@@ -138,7 +138,7 @@ final class Node {
     variables.put("NO_FAKE_STAT", "1");
     variables.put("JAVA_TOOL_OPTIONS", dns.jvmOption());
     variables.put("RELAIS_ADMIN_PASSWORD", Api.PASSWORD);
-    // In a session of its own, so that Ctrl-C reaches only the lab.
+    // Use `setsid` to start a new session, so that Ctrl-C reaches only the lab.
     List<String> command = new ArrayList<>(List.of("setsid", "env"));
     variables.forEach((key, value) -> command.add(key + "=" + value));
     command.addAll(program);
@@ -151,7 +151,7 @@ final class Node {
         .start();
   }
 
-  /// Starts the node again if it has ended by itself, as systemd does.
+  /// Restarts the node if it has exited on its own, as systemd does.
   synchronized void supervise() throws IOException {
     if (process != null && !process.isAlive()) {
       recordEnd(process);
@@ -159,7 +159,7 @@ final class Node {
     }
   }
 
-  /// Whether its process exists and is not paused.
+  /// Whether the node's process exists and is not paused.
   synchronized boolean isRunning() throws IOException {
     if (process == null || !process.isAlive()) {
       return false;
@@ -167,7 +167,7 @@ final class Node {
     return !Files.readString(Path.of("/proc/" + process.pid() + "/status")).contains("State:\tT");
   }
 
-  /// Allows the node to end by itself in this round.
+  /// Allows the node to exit on its own in this round.
   void endanger() {
     history.record(name(), Kind.ENDANGERED, 0, "");
   }
@@ -181,12 +181,12 @@ final class Node {
     return lines.isEmpty() ? "" : lines.getLast();
   }
 
-  /// The end of its output.
+  /// Returns the end of the node's output.
   String tail() throws IOException {
     return outputFrom(Math.max(0, outputBytes() - TAIL_BYTES));
   }
 
-  /// Whether a start has found damage since the last call.
+  /// Whether the node has reported damaged data at startup since the previous call.
   synchronized boolean hasReportedDamage() throws IOException {
     String output = outputFrom(checkedOutputBytes);
     checkedOutputBytes += output.getBytes(UTF_8).length;
@@ -205,19 +205,19 @@ final class Node {
     }
   }
 
-  /// Writes what the lab does between the lines of the node.
+  /// Appends a line about the lab's action to the node's log.
   synchronized void tell(String action) throws IOException {
     Files.writeString(log, "--- the lab " + action + "\n", CREATE, APPEND);
   }
 
   synchronized void signal(String signal) {
     if (process != null) {
-      // It may have just ended. Then the supervisor reports that.
+      // The process may have just exited. In that case, the supervisor reports the exit.
       Commands.run("sh", "-c", "kill -s " + signal + " " + process.pid() + " || true");
     }
   }
 
-  /// Sends SIGKILL to all of them at once, and waits until they have ended.
+  /// Sends SIGKILL to all given nodes at once, and waits until they have exited.
   static void kill(List<Node> nodes) throws IOException, InterruptedException {
     List<Process> killed = new ArrayList<>();
     for (Node node : nodes) {
@@ -231,7 +231,7 @@ final class Node {
     }
   }
 
-  /// Sends SIGTERM, and waits until the node has ended.
+  /// Sends SIGTERM, and waits until the node has exited.
   void stop() throws IOException, InterruptedException, Stuck {
     Process stopping = release();
     if (stopping != null) {
@@ -242,9 +242,9 @@ final class Node {
     }
   }
 
-  /// Ends the supervision.
+  /// Stops supervising the node's process.
   ///
-  /// @return null if the node does not run
+  /// @return the process, or null if the node is not running
   private synchronized @Nullable Process release() throws IOException {
     Process released = process;
     process = null;
@@ -255,12 +255,13 @@ final class Node {
     return released;
   }
 
-  /// Their connections fall silent, and their disks lose what was not synced.
+  /// Simulates a power cut. The nodes' connections go silent, and their disks lose unsynced data.
   static void cutPower(List<Node> nodes, Random random) throws IOException, InterruptedException {
     cutPower(nodes, Remains.values()[random.nextInt(Remains.values().length)], random);
   }
 
-  /// @param remains the same for all, because a single lucky disk would hide a missing sync
+  /// @param remains which unsynced data survives. It is the same for all nodes, because a single
+  ///   disk that kept its data would hide a missing sync
   static void cutPower(List<Node> nodes, Remains remains, Random random)
       throws IOException, InterruptedException {
     nodes.forEach(Node::unplug);
@@ -316,7 +317,7 @@ final class Node {
     Commands.run("rm", "-r", folder.resolve("storage").toString());
   }
 
-  /// Moves the time of day away from the real one. The monotonic clock runs on.
+  /// Offsets the node's system clock from the real time. The monotonic clock is not affected.
   synchronized void setClock(long aheadSeconds) throws IOException {
     Path next = Files.writeString(folder.resolve("clock.new"), "%+d\n".formatted(aheadSeconds));
     Files.move(next, folder.resolve("clock"), ATOMIC_MOVE);

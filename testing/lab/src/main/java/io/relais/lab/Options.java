@@ -16,9 +16,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The command line of the lab.
+/// The command-line options of the lab.
 ///
-/// Owner: any thread may read it after it is parsed.
+/// Owner: any thread may read the options after they are parsed.
 @Command(
     name = "relais test --chaos",
     sortOptions = false,
@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
       "3:This machine cannot run the lab."
     })
 final class Options {
-  /// Messages a second that a small machine bears with room to spare.
+  /// A rate in messages per second that a small machine handles easily.
   static final int LIGHT_RATE = 100;
 
   @Option(
@@ -156,7 +156,9 @@ final class Options {
     }
   }
 
-  /// @throws IllegalArgumentException if an option is wrong
+  /// Validates the options.
+  ///
+  /// @throws IllegalArgumentException if an option is invalid
   void check() {
     require(nodes >= 3 && nodes <= 9, "--nodes must be 3 to 9");
     require(rate >= 4 && rate <= 20_000, "--rate must be 4 to 20000");
@@ -180,9 +182,9 @@ final class Options {
     }
   }
 
-  /// The rounds to play while there [#isTimeLeft].
+  /// Returns the plans of the rounds, which run for as long as [#isTimeLeft] is true.
   ///
-  /// @throws IllegalArgumentException if the file to replay is wrong
+  /// @throws IllegalArgumentException if the replay file is invalid
   Stream<Plan> plans() throws IOException {
     List<String> chosen =
         faults.isEmpty() && weakening != null
@@ -210,8 +212,8 @@ final class Options {
     return elapsed.toMinutes() < Objects.requireNonNullElse(minutes, 10);
   }
 
-  /// The limits that the load needs: for the large message, and for ten minutes of a subscriber
-  /// that stays away.
+  /// Returns the limit settings that the load needs. They allow the large message, and a queue of
+  /// ten minutes for an offline subscriber.
   List<String> limits() {
     List<String> limits = new ArrayList<>(List.of("limits.payload-bytes=16MiB"));
     if (rate > LIGHT_RATE) {

@@ -7,10 +7,11 @@ import io.relais.protocol.ReasonCode;
 import java.io.IOException;
 import java.util.List;
 
-/// A publisher and a subscriber with clean sessions, whose QoS 1 messages take the direct links.
-/// Some are retained, so they change to the log and back.
+/// A publisher and a subscriber with clean sessions, whose QoS 1 messages travel over the direct
+/// links between nodes. Some messages are retained, so the message flow switches to the replicated
+/// log and back.
 ///
-/// Owner: its thread.
+/// Owner: the pair's thread.
 final class Pair {
   private static final long BETWEEN_MESSAGES_NANOS = 50_000_000;
   private static final int RETAINED_EACH = 50;
@@ -19,7 +20,8 @@ final class Pair {
   private final Client client;
   private int visits;
 
-  /// @param client it must speak MQTT 3.1.1, where no message follows one that was refused
+  /// @param client a client that uses MQTT 3.1.1, because in that version no later message is
+  ///   delivered after a refused one
   Pair(Client client) {
     this.client = client;
   }

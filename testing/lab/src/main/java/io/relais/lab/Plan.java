@@ -11,12 +11,13 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 
-/// What happens in one round. Each round has its own seed, so it can be repeated without the rounds
+/// The plan of one round. Each round has its own seed, so it can be repeated without the rounds
 /// before it.
 ///
-/// @param faults they begin in this order, and end in the opposite one
+/// @param faults the faults, which begin in this order and end in reverse order
 record Plan(long seed, List<Fault> faults) {
-  /// Consecutive seeds go through all faults in turn. One round in three gets a second fault.
+  /// Returns the plan for a seed. Consecutive seeds cycle through all faults. One round in three
+  /// gets a second fault.
   static Plan of(long seed) {
     Fault fault = Fault.all().get(Math.floorMod(seed, Fault.all().size()));
     var random = new SplittableRandom(~seed);
@@ -30,8 +31,8 @@ record Plan(long seed, List<Fault> faults) {
     return new Plan(seed, List.of(others.get(random.nextInt(others.size())), fault));
   }
 
-  /// @param names like `delay+kill`
-  /// @throws IllegalArgumentException if these are no faults, or cannot happen together
+  /// @param names fault names joined by `+`, such as `delay+kill`
+  /// @throws IllegalArgumentException if a name is unknown, or the faults cannot be combined
   static Plan of(long seed, String names) {
     List<Fault> faults = Arrays.stream(names.split("\\+", -1)).map(Plan::fault).toList();
     if (faults.stream().filter(fault -> fault.endsNodes).count() > 1
@@ -73,12 +74,14 @@ record Plan(long seed, List<Fault> faults) {
                         .formatted(name, Fault.all())));
   }
 
-  /// Decides about the victims and the details.
+  /// Returns the random number generator that chooses the affected nodes and the details of the
+  /// faults.
   Random random() {
     return new Random(new SplittableRandom(seed).nextLong());
   }
 
-  /// One round in three lasts longer than the 10 s after which the nodes give each other up.
+  /// Returns how long the faults last. One round in three exceeds the 10 s after which the nodes
+  /// consider an unreachable peer dead.
   Duration duration() {
     var random = new SplittableRandom(seed).split();
     return Duration.ofMillis(

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The faults that take several steps, see [Fault#isRolling]. Each checks its own effect, and
-/// returns what it has done.
+/// The faults that take several steps (see [Fault#isRolling]). Each method checks its own effect,
+/// and returns a description of what it did.
 ///
 /// Owner: the thread of the [Lab].
 final class Procedures {
@@ -22,7 +22,7 @@ final class Procedures {
   private final Node leader;
 
   /// @param program the `relais` command of this build
-  /// @param leader at the start of the round
+  /// @param leader the leader at the start of the round
   Procedures(Cluster cluster, List<String> program, Node leader) {
     this.cluster = cluster;
     this.program = program;
@@ -60,7 +60,8 @@ final class Procedures {
     cluster.awaitReady(List.of(node));
   }
 
-  /// The other nodes keep running with the old addresses.
+  /// Restarts the given nodes at new addresses. The other nodes keep running with the old addresses
+  /// in their settings.
   String move(List<Node> nodes) throws IOException, InterruptedException, Stuck {
     Node.kill(nodes);
     nodes.forEach(cluster::move);
@@ -71,7 +72,8 @@ final class Procedures {
     return "has killed " + nodes + ", and started them at other addresses";
   }
 
-  /// The leader keeps its disk, because only the leader has every acknowledged message.
+  /// Gives all followers empty disks, and recovers the cluster from the leader. The leader keeps
+  /// its disk, because only the leader has every acknowledged message.
   String loseMajority() throws IOException, InterruptedException, Stuck {
     Node.kill(cluster.nodes());
     for (Node node : followers()) {
@@ -89,7 +91,8 @@ final class Procedures {
     return "has given all nodes but " + leader + " empty disks, and recovered the cluster from it";
   }
 
-  /// Ends with a restart, so that the nodes need new connections.
+  /// Replaces the cluster's CA, and then restarts the leader, so that the nodes must open new
+  /// connections.
   String changeAuthority() throws IOException, InterruptedException, Stuck {
     cluster.certificates().changeAuthority(program);
     restart(leader, program);
@@ -107,7 +110,8 @@ final class Procedures {
     Runnable repair = network.add(thin);
     Packet.Connect connect = client.connecting(client.name()).keepAlive(0).packet();
     try (var connection = new Connection(node.number(), connect)) {
-      for (int bytes : List.of(LARGE_BYTES, 0)) { // the second deletes the first
+      // the empty message deletes the large retained one
+      for (int bytes : List.of(LARGE_BYTES, 0)) {
         connection.send(
             new Packet.Publish(false, 1, true, Topics.LARGE, 1, Properties.NONE, new byte[bytes]));
         if (!(connection.read(LARGE_MAX.toNanos()) instanceof Packet.Puback ack)

@@ -9,10 +9,10 @@ import java.io.IOException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.DoubleSupplier;
 
-/// Publishes numbered messages with QoS 1 and 2. After a reconnect, it repeats what was not
-/// acknowledged, as MQTT requires.
+/// Publishes numbered messages at QoS 1 and 2. After a reconnect, it resends the unacknowledged
+/// messages, as MQTT requires.
 ///
-/// Owner: its thread.
+/// Owner: the publisher's thread.
 final class Publisher {
   private static final int WINDOW_MIN = 16;
 
@@ -23,10 +23,12 @@ final class Publisher {
   private final DoubleSupplier perSecond;
   private final int window;
   private final InFlightMessages<Message> inFlight = new InFlightMessages<>();
-  private final int[] lastNumbers = new int[3]; // by QoS
+  private final int[] lastNumbers = new int[3]; // indexed by QoS
 
-  /// @param prefix of its two topics. Below [Topics#RETAINED], its messages are retained
-  /// @param perSecond is at its highest now
+  /// @param prefix the prefix of the publisher's two topics. If it is [Topics#RETAINED], the
+  ///   messages are retained
+  /// @param perSecond supplies the publish rate. Its current value must be the maximum, because it
+  ///   determines the window size
   Publisher(Client client, String prefix, DoubleSupplier perSecond) {
     this.client = client;
     this.prefix = prefix;
@@ -71,7 +73,8 @@ final class Publisher {
   private void publish(Connection connection) throws IOException {
     int qos = 1 + ThreadLocalRandom.current().nextInt(2);
     var message = new Message(prefix + "q" + qos, ++lastNumbers[qos]);
-    // Few IDs, so that a node would soon mistake a new message for one that it should forget.
+    // Reuse few packet IDs, so that a node that fails to forget an ID soon mistakes a new message
+    // for a duplicate.
     int packetId = inFlight.nextPacketId(2 * window);
     boolean retain = prefix.equals(Topics.RETAINED);
     byte[] payload = Topics.payload(message.topic, message.number);

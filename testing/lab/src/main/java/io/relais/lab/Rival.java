@@ -7,11 +7,13 @@ import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Takes over its own session again and again. Each time, it then tries to use the old connection.
+/// A client that repeatedly takes over its own session, and each time tries to use the old
+/// connection.
 ///
-/// Owner: its thread.
+/// Owner: the client's thread.
 final class Rival {
-  /// A node that knows of the takeover closes at once. One that does not may be slow to commit.
+  /// How long to wait for a response on the old connection. A node that knows of the takeover
+  /// closes the connection at once, but a node that does not know may be slow to commit.
   private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
   private final Client client;

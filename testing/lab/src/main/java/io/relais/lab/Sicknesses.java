@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 
-/// The faults after which a node runs, but is not well. Like the [Procedures], each takes several
-/// steps, checks its own effect, and returns what it has done.
+/// The faults that leave a node running but unhealthy. Like the [Procedures], each takes several
+/// steps, checks its own effect, and returns a description of what it did.
 ///
 /// Owner: the thread of the [Lab].
 final class Sicknesses {
@@ -31,14 +31,17 @@ final class Sicknesses {
     return cluster.nodes().stream().filter(other -> other != node).toList();
   }
 
-  /// @param other may lose its disk at the same time, so that it needs a copy of the data
+  /// Flips a bit in the log or a table file of `node`, and waits until the node is repaired.
+  ///
+  /// @param other a second node that may lose its disk at the same time, so that it needs a copy of
+  ///   the data
   String flipBit(Node node, Node other) throws IOException, InterruptedException, Stuck {
     node.endanger();
     node.stop();
     long outputPosition = node.outputBytes();
     String done;
     if (random.nextInt(3) == 0) {
-      // In the first entry of a file, because damage at the end looks like a power cut.
+      // Damage the first entry of the file, because damage at the end looks like a power cut.
       flipBitAt(largestFile(node.data().resolve("log"), "log_.*"), 12);
       node.disk().adopt();
       node.start();
@@ -78,7 +81,8 @@ final class Sicknesses {
     }
   }
 
-  /// Restores one node while the others run, or all nodes as the manual says: the newest first.
+  /// Restores either one node while the others keep running, or the whole cluster as the manual
+  /// describes, starting the node with the newest data first.
   String restoreSnapshots(Node node) throws IOException, InterruptedException, Stuck {
     boolean restoresAll = random.nextBoolean();
     for (Node target : restoresAll ? cluster.nodes() : List.of(node)) {
@@ -92,7 +96,7 @@ final class Sicknesses {
       node.start();
       return "has restored " + node + " from a snapshot";
     }
-    Node newest = cluster.leader(); // only its disk has every acknowledged message
+    Node newest = cluster.leader(); // only the leader's disk has every acknowledged message
     Node.kill(cluster.nodes());
     List<Node> majority = new ArrayList<>(List.of(newest));
     for (Node older : except(newest)) {
@@ -113,7 +117,7 @@ final class Sicknesses {
     return "has restored all nodes but " + newest + " from snapshots of different times";
   }
 
-  /// The others must elect a leader without DNS.
+  /// Kills the leader during a DNS outage, so that the other nodes must elect a leader without DNS.
   String failDns(Node leader) throws IOException, InterruptedException, Stuck {
     boolean hangs = random.nextBoolean();
     Node follower = except(leader).getFirst();

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Measures a history: how much has happened, and how long the service was interrupted.
+/// Computes statistics from a history: the event counts, and how long the service was interrupted.
 ///
 /// Owner: the [Checker].
 final class Statistics {
-  /// What was measured from the start of a round to that of the next.
+  /// The measurements from the start of one round to the start of the next.
   static final class Round {
     final String faults;
     final Set<String> alarms = new TreeSet<>();
@@ -24,13 +24,13 @@ final class Statistics {
     /// The longest time that one message waited for its acknowledgement.
     long waitMillis;
 
-    /// From the end of the faults until all nodes were ready.
+    /// The time from the end of the faults until all nodes were ready.
     long recoveryMillis;
 
-    /// How often a node ended by itself.
+    /// How often a node exited on its own.
     int stops;
 
-    /// Whether its deadline has come, so that it was checked completely.
+    /// Whether the round has reached its deadline, so that it was checked completely.
     boolean hasEnded;
 
     private Round(String faults) {
@@ -42,8 +42,10 @@ final class Statistics {
 
   private final List<Round> rounds = new ArrayList<>();
   private final Map<Kind, Long> counts = new EnumMap<>(Kind.class);
-  private final Map<Message, Long> sentMillis = new HashMap<>(); // until it is answered
-  private Round round = new Round(""); // the start of the cluster is not reported
+  // messages that await an acknowledgement
+  private final Map<Message, Long> sentMillis = new HashMap<>();
+  // a placeholder for the cluster's startup, which is not reported
+  private Round round = new Round("");
   private long ackedMillis;
   private long healedMillis;
   private long millis;
@@ -90,7 +92,7 @@ final class Statistics {
     return rounds;
   }
 
-  /// False if the run was interrupted.
+  /// Whether the last round has ended. This is false if the run was interrupted.
   boolean isComplete() {
     return !rounds.isEmpty() && round.hasEnded;
   }

@@ -1,6 +1,6 @@
 package io.relais.lab;
 
-/// The cluster has not done in time what the lab waits for.
+/// Thrown when the cluster does not complete an operation in time.
 final class Stuck extends Exception {
   private static final long serialVersionUID = 1;
 

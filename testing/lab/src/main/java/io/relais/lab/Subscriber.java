@@ -9,19 +9,20 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/// A persistent session that receives all messages and wills, alone or in a shared group.
+/// A subscriber with a persistent session that receives all messages and wills, alone or in a
+/// shared group.
 ///
-/// Owner: its thread. Any thread may call [#isSubscribed].
+/// Owner: the subscriber's thread. Any thread may call [#isSubscribed].
 final class Subscriber {
   private static final long CHECK_INTERVAL_NANOS = 100_000_000;
 
   private final Client client;
   private final List<String> filters;
   private final BooleanSupplier staysAway;
-  private final BitSet unreleased = new BitSet(); // packet IDs of QoS 2
+  private final BitSet unreleased = new BitSet(); // packet IDs of QoS 2 messages that await PUBREL
   private volatile boolean subscribed;
 
-  /// @param prefix before each filter, like `$share/group/`
+  /// @param prefix the prefix for each topic filter, such as `$share/group/`
   Subscriber(Client client, String prefix, BooleanSupplier staysOffline) {
     this.client = client;
     this.filters = List.of(prefix + Topics.DATA + "#", prefix + Topics.WILLS);

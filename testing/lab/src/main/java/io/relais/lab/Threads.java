@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The background work of a run. It ends with the process.
+/// The background threads of a run. They run until the process exits.
 ///
 /// Owner: any thread.
 final class Threads {
@@ -15,7 +15,7 @@ final class Threads {
 
   private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
 
-  /// Runs a step again and again, until it fails.
+  /// Starts a thread that repeats a step until the step fails.
   void repeat(String name, Duration pause, Step step) {
     Thread.ofPlatform()
         .daemon()
@@ -33,7 +33,8 @@ final class Threads {
             });
   }
 
-  /// A run proves nothing if one of its clients has silently ended.
+  /// Throws the first failure of a background thread, because a run proves nothing if one of its
+  /// clients has died unnoticed.
   void requireAllRunning() throws IOException {
     IOException first = failure.get();
     if (first != null) {

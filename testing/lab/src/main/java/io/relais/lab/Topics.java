@@ -8,22 +8,24 @@ import java.util.SplittableRandom;
 /// The topics of the lab and their messages. Each topic has one publisher and one QoS, and its
 /// messages are numbered from 1.
 public final class Topics {
-  /// Below it are `PUBLISHER/q1` and `PUBLISHER/q2`. All subscribers must get these, in order.
+  /// The prefix of the topics `PUBLISHER/q1` and `PUBLISHER/q2`. All subscribers must receive their
+  /// messages in order.
   public static final String DATA = "lab/data/";
 
-  /// Below it are `q1` and `q2`.
+  /// The prefix of the retained topics `q1` and `q2`.
   public static final String RETAINED = "lab/retained/";
 
-  /// Has a single retained message. So no later one can hide its loss.
+  /// A topic with a single retained message, so that no later message can hide its loss.
   static final String KEPT = RETAINED + "kept";
 
-  /// Each will has its own number. All subscribers must get it once, in any order.
+  /// The topic of all wills. Each will has its own number, and every subscriber must receive each
+  /// will once, in any order.
   public static final String WILLS = "lab/wills/q2";
 
-  /// Below it is a topic for each visit of the [Pair].
+  /// The prefix of the topics of the [Pair], which uses a new topic each time it connects.
   static final String PAIRS = "lab/pairs/";
 
-  /// Nobody subscribes to it.
+  /// The topic of the large message. It has no subscribers.
   static final String LARGE = "lab/large";
 
   private static final int LARGE_BYTES = 20_000;
@@ -34,7 +36,8 @@ public final class Topics {
     return topic.endsWith("/q2") ? 2 : 1;
   }
 
-  /// The number, and then bytes that depend on it. One message in fifty is large.
+  /// Returns a message's payload: its number, followed by bytes that are derived from the number.
+  /// One message in fifty is large.
   static byte[] payload(String topic, int number) {
     var random = new SplittableRandom(((long) topic.hashCode() << 32) + number);
     byte[] payload = new byte[random.nextInt(50) == 0 ? LARGE_BYTES : random.nextInt(20, 200)];
@@ -44,7 +47,7 @@ public final class Topics {
     return payload;
   }
 
-  /// The number of a message.
+  /// Returns the number of a message, after verifying its payload.
   ///
   /// @throws Garbled if any byte is wrong
   static int number(String topic, byte[] payload) throws Garbled {

@@ -14,8 +14,8 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import org.jspecify.annotations.Nullable;
 
-/// A virtual network device of Linux. This process reads the IP packets that are sent through it,
-/// and writes those that it receives.
+/// A Linux TUN (virtual network) device. This process reads the IP packets that are sent through
+/// the device, and writes the packets that the device should receive.
 ///
 /// Owner: one thread reads, and any thread may write.
 final class Tun {
@@ -84,7 +84,7 @@ final class Tun {
     return null;
   }
 
-  /// The packet is lost if the device is down, as on a real network.
+  /// Writes a packet. The packet is lost if the device is down, as on a real network.
   synchronized void write(byte[] packet) {
     if (!closed) {
       out.copyFrom(MemorySegment.ofArray(packet));

@@ -1,10 +1,10 @@
 package io.relais.lab;
 
-/// Something that must not happen.
+/// A violation of one of the cluster's guarantees.
 ///
-/// @param millis the time in the history
+/// @param millis the time of the violation in the history
 public record Violation(long millis, Rule rule, String detail) {
-  /// What the checker looks for.
+  /// The kinds of violation that the checker looks for.
   public enum Rule {
     LOST("acknowledged messages lost"),
     TWICE("QoS 2 messages delivered twice"),

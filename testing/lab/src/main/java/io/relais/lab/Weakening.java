@@ -12,11 +12,12 @@ import java.util.Locale;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
-/// Bugs that the checker must notice. The program has no switches for them: they are edits of
-/// copies of source files. In the lab, a [WeakeningAgent] puts their classes into the nodes.
+/// Deliberate bugs that the checker must detect. Relais has no switches for them. Instead, each bug
+/// is a set of edits to copies of source files. In the lab, a [WeakeningAgent] loads the resulting
+/// classes into the nodes.
 @SuppressWarnings("ImmutableEnumChecker") // the lists are immutable
 public enum Weakening {
-  /// Nodes confirm entries of the log without waiting for the disk.
+  /// Nodes acknowledge log entries without waiting for the disk.
   NO_SYNC(
       Rule.LOST,
       "power-cut-all",
@@ -32,20 +33,21 @@ public enum Weakening {
           "stored = -1;"),
       new Edit("plugins/raft/SyncedMark", "if (index > written)", "if (false)")),
 
-  /// Only the node of a publisher knows which of its QoS 2 messages are not released yet.
+  /// Only the publisher's own node knows which of the publisher's QoS 2 messages are not released
+  /// yet.
   LOCAL_PACKET_IDS(
       Rule.TWICE,
       "kill",
       new Edit("storage/Messages", "sessions.receive(publisher, c.receivedId());", "")),
 
-  /// A takeover relies on the direct link to the old node. The log does not enforce it.
+  /// A session takeover relies on the direct link to the old node, and the log does not enforce it.
   NO_FENCING(
       Rule.OWNERS,
       null,
       new Edit("storage/Sessions", "session.epoch == epoch && ", ""),
       new Edit("storage/SessionLifecycle", "effects.taken(before.clientId, before.epoch);", "")),
 
-  /// A node that is behind answers with the retained messages that it has.
+  /// A lagging node serves retained messages from its own stale copy.
   LOCAL_READS(
       Rule.STALE,
       "partition",
@@ -54,7 +56,8 @@ public enum Weakening {
           "readPage(false, question, size, answer);",
           "readPage(true, question, size, answer);")),
 
-  /// The clients of a dead node count as having said goodbye.
+  /// The clients of a dead node are treated as having disconnected normally, so their wills are not
+  /// published.
   NO_ORPHAN_WILLS(
       Rule.WILL_MISSING,
       "kill",
@@ -63,7 +66,7 @@ public enum Weakening {
           "leave(session, Parting.BY_SERVER,",
           "leave(session, Parting.GOODBYE,"));
 
-  /// @param type the path of a class below `io/relais`
+  /// @param type the path of a class, relative to `io/relais`
   private record Edit(String type, String from, String to) {
     String file() {
       String[] path = type.split("/", 3);
@@ -72,10 +75,10 @@ public enum Weakening {
     }
   }
 
-  /// What the checker should report.
+  /// The rule that the checker should report as violated.
   public final Rule breaks;
 
-  /// The faults that bring it out in the lab; null: only the simulation finds it reliably.
+  /// The faults that expose this bug in the lab, or null if only the simulation finds it reliably.
   final @Nullable String faults;
 
   private final List<Edit> edits;
@@ -86,14 +89,14 @@ public enum Weakening {
     this.edits = List.of(edits);
   }
 
-  /// The words with which the report names the violation that this bug causes.
+  /// Returns the report's title for the violation that this bug causes.
   public String symptom() {
     return breaks.title;
   }
 
-  /// @param program a Java command with `-cp`
-  /// @param folder gets the changed sources and their classes
-  /// @return the command with the bug
+  /// @param program a Java command with a `-cp` option
+  /// @param folder the directory for the edited sources and their classes
+  /// @return a command that runs Relais with this bug
   List<String> apply(List<String> program, Path repository, Path folder) throws IOException {
     compile(program.get(program.indexOf("-cp") + 1), repository, folder);
     List<String> weak = new ArrayList<>(program);
@@ -101,7 +104,9 @@ public enum Weakening {
     return weak;
   }
 
-  /// @param folder is created, and gets the changed sources and their classes
+  /// Compiles edited copies of the source files.
+  ///
+  /// @param folder the directory to create for the edited sources and their classes
   public void compile(String classPath, Path repository, Path folder) throws IOException {
     Files.createDirectory(folder);
     List<String> javac =

@@ -14,10 +14,10 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Stream;
 
-/// Replaces classes of a node before it starts. Another class path would do that too, but would
-/// make the startup cache invalid.
+/// A Java agent that replaces some classes of a node before the node starts. Changing the class
+/// path would also work, but would invalidate the startup cache.
 ///
-/// Limits: only the bodies of methods may differ, and lambdas must keep their types.
+/// Limits: only method bodies may differ, and lambdas must keep their types.
 public final class WeakeningAgent {
   private WeakeningAgent() {}
 
@@ -36,7 +36,7 @@ public final class WeakeningAgent {
     return file;
   }
 
-  /// @param folder has the new classes
+  /// @param folder the directory that contains the replacement classes
   public static void premain(String folder, Instrumentation jvm)
       throws IOException, ClassNotFoundException, UnmodifiableClassException {
     Path root = Path.of(folder);

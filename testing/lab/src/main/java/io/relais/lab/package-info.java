@@ -1,5 +1,6 @@
-/// The fault lab. [Lab] breaks a [Cluster] with one [Fault] after another, while [Clients] use it.
-/// Everything that they see goes into the [History]. The [Checker] reads nothing but that.
+/// The fault lab. [Lab] injects one [Fault] after another into a [Cluster] while [Clients] use it.
+/// Everything that the clients observe is recorded in the [History], which is the only input of the
+/// [Checker].
 @NullMarked
 package io.relais.lab;
 

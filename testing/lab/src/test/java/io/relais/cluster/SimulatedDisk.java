@@ -16,12 +16,12 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// What a node keeps from one start to the next. Damage to its tables is in its checkpoint too,
-/// because they share their files.
+/// The data that a simulated node keeps across restarts. Damage to the tables also affects the
+/// checkpoint, because on a real disk they share files.
 ///
 /// Owner: the simulation's thread.
 public final class SimulatedDisk {
-  /// @param tables never change
+  /// @param tables a copy of the tables that is never modified
   record Checkpoint(Position at, HeapTables tables) {
     static Checkpoint none() {
       return new Checkpoint(Position.NONE, new HeapTables());
@@ -43,7 +43,7 @@ public final class SimulatedDisk {
   public boolean isDamaged;
   public boolean isFull;
 
-  /// The disk of a member of a cluster that was created earlier, and has no entries yet.
+  /// Returns the disk of a member of an existing cluster that has no log entries yet.
   public static SimulatedDisk ofMember(String node, Roster roster, String logType) {
     var disk = new SimulatedDisk();
     disk.membership =
@@ -99,7 +99,7 @@ public final class SimulatedDisk {
     return copy;
   }
 
-  /// Null if the node has not found its cluster.
+  /// Returns the cluster's roster, or null if the node has not found its cluster.
   public @Nullable Roster roster() {
     return membership == null ? null : membership.roster();
   }

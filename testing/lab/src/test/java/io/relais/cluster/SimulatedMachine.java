@@ -34,7 +34,7 @@ import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A [Machine] without threads and files. Its checkpoints are copies of tables in the heap.
+/// A [Machine] that uses no threads or files. Its checkpoints are copies of the tables on the heap.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedMachine implements Machine, CheckpointStorage {
@@ -62,7 +62,8 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
     this.random = random;
   }
 
-  /// Call this after each step, because the tables always end with the last entry.
+  /// Records the last applied entry on the disk. Call this after each step, because the tables
+  /// always reflect the last entry.
   void noteApplied() {
     if (entries != null) {
       disk.applied = entries.last();
@@ -111,7 +112,7 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
 
   @Override
   public EntryApplier openData(Membership membership) {
-    if (disk.checkpoint.at().index() > disk.applied.index()) { // it was downloaded
+    if (disk.checkpoint.at().index() > disk.applied.index()) { // the checkpoint was downloaded
       disk.tables = SimulatedDisk.copyOf(disk.checkpoint.tables());
       disk.applied = disk.checkpoint.at();
     }
@@ -124,7 +125,7 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
   }
 
   @Override
-  public void useDownloadedCheckpoint() {} // accepting it has emptied the log
+  public void useDownloadedCheckpoint() {} // `accept` has already emptied the log
 
   @Override
   public void storeTerms(List<Milestone> starts) {
@@ -218,7 +219,7 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
     return StoreException.damage("A block has a wrong checksum", null);
   }
 
-  /// The tables of the disk, with its faults.
+  /// The disk's tables, with simulated damage and lack of space.
   private final class DiskTables implements Tables {
     private final HeapTables tables = disk.tables;
 

@@ -40,23 +40,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// The real [ClusterMember] of a node with its [Store], wired like in a [ClusterNode], but without
-/// threads, files and sockets. The simulation takes the steps of its start, its applier and its
-/// health checks.
+/// A node's real [ClusterMember] and [Store], wired as in a [ClusterNode] but without threads,
+/// files or sockets. The simulation drives the node's startup, its applier and its health checks
+/// step by step.
 ///
 /// Owner: the simulation's thread.
 public final class SteppedStore {
   static final long RESERVE_BYTES = 256 << 20;
   private static final long CATCH_UP_MILLIS = 10;
 
-  /// What the simulation provides to a node.
+  /// The environment that the simulation provides to a node.
   public interface Surroundings {
-    /// Lets the node answer the others, and check on them.
+    /// Connects the node, so that it can respond to its peers and run checks on them.
     PeerChecks connect(Peers.Duties duties);
 
     PeerView peers();
 
-    /// @throws IOException if that member cannot be reached now
+    /// Returns the store of another member.
+    ///
+    /// @throws IOException if the member is currently unreachable
     SteppedStore reach(String member) throws IOException;
 
     /// @param createsCluster whether the node is the first voter, if the log is new
@@ -83,9 +85,10 @@ public final class SteppedStore {
   private final String node;
   private @Nullable Store store;
 
-  /// @param configured the members in the configuration of the node, including itself
-  /// @param externalLog null: the nodes keep the log themselves
-  /// @throws IOException if the disk does not fit the configuration
+  /// @param configured the members in the node's configuration, including the node itself
+  /// @param externalLog the server of an external log, or null if the nodes store the log
+  ///   themselves
+  /// @throws IOException if the disk does not match the configuration
   public SteppedStore(
       String node,
       SimulatedDisk disk,
@@ -125,10 +128,10 @@ public final class SteppedStore {
     throw new IllegalStateException(cause);
   }
 
-  /// Takes one step of the start, or applies at most one entry.
+  /// Runs one step of the startup, or applies at most one log entry.
   ///
-  /// @return the milliseconds until the next step, unless an entry or a request arrives
-  /// @throws IOException or [StoreException] if the process exits
+  /// @return the milliseconds until the next step, unless an entry or a request arrives earlier
+  /// @throws IOException if a real node would exit. A [StoreException] has the same meaning
   public long step() throws IOException {
     try {
       if (store == null) {
@@ -174,8 +177,10 @@ public final class SteppedStore {
     return 0;
   }
 
+  /// Runs the node's periodic health checks.
+  ///
   /// @return the milliseconds until the next call
-  /// @throws IOException if the process exits
+  /// @throws IOException if a real node would exit
   public long watch() throws IOException {
     if (store != null) {
       member.watch();
@@ -207,7 +212,7 @@ public final class SteppedStore {
     return open().control();
   }
 
-  /// What a node that has not joined waits for.
+  /// Describes what the node is waiting for, if it has not joined yet.
   public String waitsFor() {
     StartDiagnosis.Situation situation = member.situation(null);
     return situation.own() == null
@@ -215,17 +220,20 @@ public final class SteppedStore {
         : situation.own().phase() + " " + Objects.toString(situation.log(), "");
   }
 
-  /// What must be the same on all nodes that have applied the same entries.
+  /// Returns the digest and records that must be identical on all nodes that have applied the same
+  /// entries.
   public List<String> records() {
     List<String> records = new ArrayList<>(List.of("digest " + open().state().state.digest()));
     HexFormat hex = HexFormat.of();
     try (Cursor cursor = disk.tables.cursor(new byte[0], new byte[] {-1})) {
       for (; cursor.isValid(); cursor.next()) {
-        if (cursor.key()[0] == Keys.QUEUE) { // after a restart, its head is only a lower bound
+        // omit the queue's head, which is only a lower bound after a restart
+        if (cursor.key()[0] == Keys.QUEUE) {
           Queue queue = Queues.decode(cursor.key(), cursor.value());
           records.add(
               "queue " + List.of(queue.id, queue.next(), (long) queue.count(), queue.bytes()));
-        } else if (cursor.key()[0] != Keys.META) { // has the system time, too
+          // skipped, because it also contains the system time
+        } else if (cursor.key()[0] != Keys.META) {
           records.add(hex.formatHex(cursor.key()) + "=" + hex.formatHex(cursor.value()));
         }
       }
@@ -233,7 +241,7 @@ public final class SteppedStore {
     return records;
   }
 
-  /// The cluster format that a node must know to read an entry.
+  /// Returns the cluster format that a node must support to read an entry.
   public static int formatNeededFor(byte[] bytes) {
     LogEntry entry = LogEntry.read(bytes);
     int format = entry.format();

@@ -6,14 +6,15 @@ import io.relais.lab.Violation.Rule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Small histories that break one promise each, beside the nearest ones that break none.
+/// Checks small histories that each violate one guarantee, and similar histories that violate none.
 class CheckerTest {
   private static final String Q1 = " lab/data/p1/q1";
   private static final String Q2 = " lab/data/p1/q2";
   private static final String WILL = " lab/wills/q2";
   private static final String RETAINED = " lab/retained/q1";
 
-  /// The lines get the times 0, 1, 2 and so on, in seconds.
+  /// Returns a checker that has processed the lines, with the timestamps 0, 1, 2 and so on in
+  /// seconds.
   private static Checker after(String... lines) {
     var checker = new Checker();
     for (int i = 0; i < lines.length; i++) {

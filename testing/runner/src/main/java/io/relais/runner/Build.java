@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Brings the tests of one module up to date, with all that they need.
+/// Incrementally builds the tests of one module and all their dependencies.
 ///
-/// Owner: the main thread. Other processes wait for its lock.
+/// Owner: the main thread. A file lock makes builds in other processes wait.
 final class Build {
   private final Path root;
   private final Maven maven;

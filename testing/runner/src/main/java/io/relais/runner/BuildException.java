@@ -1,6 +1,6 @@
 package io.relais.runner;
 
-/// The compiler or Maven has refused the sources. The message is what they said.
+/// Thrown when the compiler or Maven rejects the sources. The message is that tool's output.
 final class BuildException extends Exception {
   BuildException(String message) {
     super(message);

@@ -24,17 +24,20 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What is remembered about a source file. Types go by the simple name of their top-level class, so
-/// that a new class which hides another one counts as a change.
+/// The information that the incremental build stores about a source file. Types are identified by
+/// the simple name of their top-level class, so that a new class that shadows another one counts as
+/// a change.
 ///
-/// Limits: names of types begin with an ASCII capital.
+/// Limits: type names must begin with an ASCII capital letter.
 ///
-/// @param sourceHash of its text
-/// @param signatureHash of all that other files can see: declarations and constants, but no code
-/// @param inputsHash the [Signatures#hashFrom] its `sourceNames`, when it was compiled
-/// @param classes the binary names of what it declares
-/// @param sourceNames the words of its text that can be types
-/// @param signatureNames the same for what other files can see
+/// @param sourceHash the hash of the source text
+/// @param signatureHash the hash of everything that other files can see: declarations and
+///   constants, but no code
+/// @param inputsHash the result of [Signatures#hashFrom] for `sourceNames` at the time when the
+///   file was compiled
+/// @param classes the binary names of the classes that the file declares
+/// @param sourceNames the words in the source text that could be type names
+/// @param signatureNames the words that could be type names in the part that other files can see
 record CompiledFile(
     long sourceHash,
     long signatureHash,
@@ -44,7 +47,7 @@ record CompiledFile(
     List<String> signatureNames) {
   private static final Pattern NAME = Pattern.compile("\\b[A-Z]\\w*");
 
-  /// @param output the folder with its class files
+  /// @param output the directory that contains the compiled class files
   static CompiledFile of(byte[] source, List<String> classes, Path output) throws IOException {
     var signatures = new ByteArrayOutputStream();
     for (String name : classes.stream().sorted().toList()) {
@@ -62,7 +65,8 @@ record CompiledFile(
   }
 
   private static byte[] signature(ClassModel type) {
-    // Then even a private field matters, because it can hide an inherited one.
+    // If the class has a supertype outside java.lang, even a private field matters, because it can
+    // hide an inherited field.
     boolean inherits =
         Stream.concat(type.superclass().stream(), type.interfaces().stream())
             .anyMatch(supertype -> !supertype.asInternalName().startsWith("java/lang/"));
@@ -76,7 +80,7 @@ record CompiledFile(
                 case MethodModel method ->
                     out.transformMethod(
                         method, MethodTransform.dropping(CodeModel.class::isInstance));
-                // These two also list the classes that only the code uses.
+                // These two attributes also list classes that only method bodies use.
                 case NestMembersAttribute _ -> {}
                 case InnerClassesAttribute nested ->
                     nested.classes().stream()
@@ -124,7 +128,8 @@ record CompiledFile(
         signatureNames);
   }
 
-  /// Matches no text. It keeps the signature, so a typing error does not outdate other files.
+  /// Returns a copy that matches no source text, so the file is compiled again. The copy keeps the
+  /// signature, so that a typo does not invalidate other files.
   CompiledFile invalidated() {
     return new CompiledFile(0, signatureHash, inputsHash, classes, sourceNames, signatureNames);
   }

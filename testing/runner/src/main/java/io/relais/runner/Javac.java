@@ -18,13 +18,13 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
 
-/// The compiler of this JDK, without any checks.
+/// Runs this JDK's compiler, without annotation processors or warnings.
 final class Javac {
   private static final List<String> OPTIONS = List.of("-g", "-parameters", "-proc:none", "-nowarn");
 
   private Javac() {}
 
-  /// @return for each source that declares classes, their binary names
+  /// @return for each source file that declares classes, the binary names of those classes
   static Map<Path, List<String>> compile(
       Collection<Path> sources, List<Path> classPath, Path output)
       throws IOException, BuildException {

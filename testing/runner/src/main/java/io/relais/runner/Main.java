@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 
-/// Builds the tests of a module, like `core/broker`, and prints their class path. It runs in the
-/// root of the repository.
+/// Builds the tests of a module, such as `core/broker`, and prints their class path. It must be run
+/// in the repository root.
 public final class Main {
   private Main() {}
 

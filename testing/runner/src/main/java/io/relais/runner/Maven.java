@@ -13,8 +13,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Asks Maven for all but the classes: class paths, resources and the dashboard. It runs only if
-/// their files have changed. The profile `incremental` of the root POM is its other half.
+/// Runs Maven for everything except compilation: class paths, resources and the dashboard. Maven
+/// runs only if the input files of these have changed. This class works together with the
+/// `incremental` profile of the root POM.
 ///
 /// Owner: the holder of the build's lock.
 final class Maven {
@@ -28,7 +29,7 @@ final class Maven {
     this.poms = stamp(root, path -> path.endsWith("src"), file -> file.endsWith("pom.xml"));
   }
 
-  /// Makes [#classPath] right for a module and for those that it needs.
+  /// Brings [#classPath] up to date for a module and its dependencies.
   void resolve(Path module) throws IOException, InterruptedException, BuildException {
     Path stamp = module.resolve(OUTPUT).resolve("poms.stamp");
     if (!has(stamp, poms) || !classPath(module, "test").stream().allMatch(this::isResolved)) {
@@ -89,7 +90,8 @@ final class Maven {
     }
   }
 
-  /// The dashboard contains the manual, whose sources are outside its module.
+  /// Returns the stamp of the manual's sources, which the dashboard includes although they are
+  /// outside its module. The result is empty for other modules.
   private String manualStamp(Path module) throws IOException {
     if (!module.endsWith("admin/dashboard")) {
       return "";
@@ -103,7 +105,8 @@ final class Maven {
     return module.resolve(OUTPUT).resolve("resources.stamp");
   }
 
-  /// Maven would keep the copy of a resource that is gone.
+  /// Deletes the copied resources, because Maven would keep the copy of a resource whose source was
+  /// deleted.
   private static void deleteResources(Path module) throws IOException {
     Files.deleteIfExists(resourcesStamp(module));
     for (String folder : List.of("classes", "test-classes")) {
@@ -114,7 +117,8 @@ final class Maven {
     }
   }
 
-  /// The names, sizes and times of the files below a folder, without what builds write.
+  /// Returns the names, sizes and modification times of the files under a folder, excluding build
+  /// output.
   private static String stamp(Path folder, Predicate<Path> skipped, Predicate<Path> counted)
       throws IOException {
     var stamp = new StringBuilder();

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The declarations that the compiler can see from one folder of sources.
+/// The declarations that the compiler can see from one source folder.
 ///
-/// Owner: none, immutable.
+/// Owner: none, because the object is immutable.
 final class Signatures {
   private final Map<String, Long> hashes = new HashMap<>();
   private final Map<String, List<String>> mentions = new HashMap<>();
@@ -28,8 +28,9 @@ final class Signatures {
     mentions.values().forEach(names -> names.retainAll(hashes.keySet()));
   }
 
-  /// Covers these types, and all that their declarations lead to. A file can depend on a type that
-  /// it never names: by inheritance, a chain of calls or a lambda.
+  /// Returns a hash of the signatures of the named types, and of all types that those signatures
+  /// refer to, transitively. A file can depend on a type that it never names, through inheritance,
+  /// a chain of calls or a lambda.
   long hashFrom(List<String> names) {
     Set<String> seen = new HashSet<>(names);
     Deque<String> open = new ArrayDeque<>(seen);

@@ -16,12 +16,12 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Keeps the classes of some folders of sources as a clean build would make them. A file is
-/// compiled again if its text has changed, or a declaration that it can reach.
+/// Incrementally compiles some source folders, with the same result as a clean build. A file is
+/// recompiled if its text has changed, or if a declaration that it can reach has changed.
 ///
 /// Owner: the holder of the build's lock.
 final class SourceSet {
-  /// Increase it when the index or the options of the compiler change.
+  /// The version of the index format. Increase it when the index or the compiler options change.
   private static final int FORMAT = 2;
 
   private final Path output;
@@ -32,8 +32,8 @@ final class SourceSet {
   private final Map<Path, byte[]> sources = new TreeMap<>();
   private final Map<Path, CompiledFile> compiled = new TreeMap<>();
 
-  /// @param libraries jars, which never change, and the outputs of other sets
-  /// @param upstream the [#files] of those sets
+  /// @param libraries the jars, which never change, and the output folders of other source sets
+  /// @param upstream the [#files] of those source sets
   SourceSet(
       List<Path> folders, Path output, List<Path> libraries, Collection<CompiledFile> upstream)
       throws IOException {
@@ -75,12 +75,12 @@ final class SourceSet {
   Set<Path> update() throws IOException, BuildException {
     Set<Path> batch = new TreeSet<>();
     deleteClassesWithoutSource();
-    // The batch only grows, so this ends even if constants depend on each other.
+    // The batch only grows, so the loop terminates even if constants depend on each other.
     while (batch.addAll(outdated())) {
       try {
         compile(batch);
       } catch (BuildException failure) {
-        // The cause can be an old class file, which refers to a type that has moved.
+        // The cause can be a stale class file that refers to a type that has moved.
         if (!batch.addAll(usersOf(batch))) {
           throw failure;
         }
@@ -121,7 +121,8 @@ final class SourceSet {
   }
 
   private void compile(Set<Path> batch) throws IOException, BuildException {
-    // If the compiler fails or is killed, it leaves some new classes. They must not pass for old.
+    // If the compiler fails or is killed, it leaves some new class files behind. Invalidate the
+    // batch first, so that they are not mistaken for the old ones.
     batch.forEach(source -> compiled.computeIfPresent(source, (_, file) -> file.invalidated()));
     writeIndex();
     for (Path source : batch) {

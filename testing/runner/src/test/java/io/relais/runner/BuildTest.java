@@ -11,7 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A script stands for Maven. The tests of `m/app` need `m/lib`, which has resources.
+/// Tests the incremental build, with a script in place of Maven. The tests of `m/app` depend on
+/// `m/lib`, which has resources.
 class BuildTest {
   private static final String MVNW =
       """

@@ -15,7 +15,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Two modules, of which `app` uses `lib`. Each [#build] must give the classes of a clean one.
+/// Tests two modules, where `app` depends on `lib`. Each [#build] must produce the same classes as
+/// a clean build.
 class SourceSetTest {
   @TempDir private Path root;
 
@@ -167,7 +168,8 @@ class SourceSetTest {
     assertThat(build()).containsExactly("A");
   }
 
-  /// All files have the same time, so only their text can tell a change.
+  /// Writes a source file. All files get the same modification time, so only their text can reveal
+  /// a change.
   private Path write(String name, String text) throws IOException {
     Path file = root.resolve(name + ".java");
     Files.createDirectories(file.getParent());
@@ -175,7 +177,7 @@ class SourceSetTest {
         Files.writeString(file, "package p; " + text), FileTime.fromMillis(0));
   }
 
-  /// @return the names of what was compiled
+  /// @return the names of the files that were compiled
   private List<String> build() throws IOException, BuildException {
     List<Path> compiled = buildInto(root.resolve("out"));
     Path clean = Files.createTempDirectory(root, "clean");

@@ -37,12 +37,13 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 import org.junit.jupiter.api.extension.TestInstanceFactoryContext;
 import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 
-/// Relais within the JVM of the tests, on free ports of the loopback for TCP and WebSocket, and
-/// with `store: memory` unless the settings say otherwise. It starts in a moment, and takes the
-/// sources of authentication and the policy that a test brings.
+/// A Relais node inside the test JVM. It listens for TCP and WebSocket on free loopback ports, and
+/// uses `store: memory` unless the settings say otherwise. It starts quickly, and accepts
+/// authentication sources and a policy from the test.
 ///
-/// With `@RegisterExtension`, JUnit closes the node: after the class if the field is static, else
-/// after the test. What was opened through the node closes after the test in either case.
+/// With `@RegisterExtension`, JUnit closes the node after the class if the field is static, and
+/// otherwise after the test. In both cases, resources that were opened through the node are closed
+/// after each test.
 ///
 /// Owner: the test's thread.
 public final class EmbeddedRelais
@@ -52,17 +53,19 @@ public final class EmbeddedRelais
         AfterEachCallback,
         AfterAllCallback,
         TestExecutionExceptionHandler {
-  /// With `-Drelais.store=disk`, each node keeps its state on disk, in a folder of its own.
+  /// With `-Drelais.store=disk`, each node keeps its state on disk, in its own directory.
   private static final boolean ON_DISK = "disk".equals(System.getProperty("relais.store"));
 
-  /// The usual two listeners belong to one tenant, and a third belongs to its neighbour.
+  /// The settings that assign the two default listeners to one tenant, and a third listener to a
+  /// neighbouring tenant.
   private static final List<String> TENANTS =
       List.of(
           "listeners.2.name=neighbour",
           "tenants.acme.listeners=tcp://127.0.0.1:0,websocket://127.0.0.1:0/mqtt",
           "tenants.globex.listeners=neighbour");
 
-  /// @param data deleted at the end; null: none, or one of the test
+  /// @param data the temporary data directory, which is deleted on close, or null if there is none
+  ///   or the test manages its own
   private record Run(
       Relais relais,
       AtomicReference<Throwable> failed,
@@ -85,29 +88,30 @@ public final class EmbeddedRelais
     this.run = run(extensions, hasTenants, settings);
   }
 
-  /// @param settings each `key=value` as for `--set`
+  /// @param settings the settings as `key=value`, as for `--set`
   public static EmbeddedRelais start(String... settings) {
     return new EmbeddedRelais(Extensions.NONE, settings);
   }
 
-  /// Its clients belong to the tenant `acme`, and those of [#neighbour] to `globex`.
+  /// Starts a node whose clients belong to the tenant `acme`. The clients of [#neighbour] belong to
+  /// `globex`.
   public static EmbeddedRelais startInTenant(String... settings) {
     return new EmbeddedRelais(Extensions.NONE, true, settings);
   }
 
-  /// With authentication and a policy of the test's own.
+  /// Starts a node with the test's own authentication sources and policy.
   public static EmbeddedRelais start(
       List<AuthenticationSource> sources, Policy policy, String... settings) {
     return new EmbeddedRelais(new Extensions(sources, policy), settings);
   }
 
-  /// A node of a cluster.
+  /// Starts a cluster node that uses the given log.
   public static EmbeddedRelais start(ReplicatedLog.Source log, String... settings) {
     return new EmbeddedRelais(new Extensions(List.of(), Policy.OPEN, log), settings);
   }
 
   private static Run run(Extensions extensions, boolean hasTenants, String... settings) {
-    // Two loops on any machine, so that messages go from one to the other.
+    // Use two loops on every machine, so that messages cross from one loop to the other.
     List<String> set = new ArrayList<>(List.of("admin.bind=127.0.0.1:0", "threads.loops=2"));
     Path data = ON_DISK ? temporary() : null;
     set.addAll(data == null ? List.of("store=memory") : List.of("store=disk", "data=" + data));
@@ -137,8 +141,9 @@ public final class EmbeddedRelais
     }
   }
 
-  /// Closes the node with all that was opened, and starts one with these settings instead of those
-  /// before. [#clients] can connect to it; its ports are others.
+  /// Closes the node and everything that was opened through it, and starts a new node with these
+  /// settings instead of the previous ones. Existing [#clients] can connect to the new node, which
+  /// has different ports.
   public void restart(String... settings) {
     restart(run.hasTenants, settings);
   }
@@ -151,12 +156,12 @@ public final class EmbeddedRelais
     opened.addAll(clients);
   }
 
-  /// Clients for one test.
+  /// Returns clients that are closed at the end of the current test.
   public Clients clients() {
     return closing(new Clients(this));
   }
 
-  /// Closes this with the test, before the node.
+  /// Registers a resource to be closed at the end of the test, before the node.
   public <T extends AutoCloseable> T closing(T resource) {
     opened.push(resource);
     return resource;
@@ -181,7 +186,7 @@ public final class EmbeddedRelais
     return address(Transport.WEBSOCKET);
   }
 
-  /// The listener with this index in the configuration.
+  /// Returns the address of the listener with this index in the configuration.
   public InetSocketAddress listener(int index) {
     return (InetSocketAddress) run.relais.serving().get(index).address();
   }
@@ -191,17 +196,17 @@ public final class EmbeddedRelais
     return run.relais.api();
   }
 
-  /// How to sign in for the first time. Null if there is an account already.
+  /// Returns the instructions for the first sign-in, or null if an account already exists.
   public @Nullable String firstSignIn() {
     return run.relais.firstSignIn();
   }
 
-  /// The count of the whole node until now.
+  /// Returns the current value of a counter for the whole node.
   public long count(Counter counter) {
     return administration().measurements().count(counter);
   }
 
-  /// What operators can see and do, without the API.
+  /// Returns direct access to the administrative functions, bypassing the REST API.
   public Administration administration() {
     return run.relais.broker().administration();
   }
@@ -217,11 +222,11 @@ public final class EmbeddedRelais
     throw new IllegalStateException("no listener for " + transport);
   }
 
-  // ---- the end
+  // ---- closing
 
-  /// Can be called again.
+  /// Closes the node. May be called more than once.
   ///
-  /// @throws AssertionError if the store of the node failed meanwhile
+  /// @throws AssertionError if the node's store failed while it was running
   @Override
   public void close() {
     if (closed) {
@@ -264,7 +269,8 @@ public final class EmbeddedRelais
     isOfClass = true;
   }
 
-  /// The node in a static field has started before the second run of [AlsoInTenant].
+  /// Restarts the node with tenants for the second run of [AlsoInTenant], because a node in a
+  /// static field was started before that run.
   @Override
   public void preConstructTestInstance(
       TestInstanceFactoryContext factory, ExtensionContext context) {
@@ -303,7 +309,7 @@ public final class EmbeddedRelais
     return "Relais in this JVM on " + tcp();
   }
 
-  /// Makes this the broker of `@AgainstBroker`.
+  /// The service provider that makes `@AgainstBroker` tests run against an embedded Relais.
   public static final class Service implements Embedding {
     @Override
     public BrokerUnderTest start() {

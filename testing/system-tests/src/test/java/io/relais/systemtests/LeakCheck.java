@@ -19,7 +19,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 /// Fails a test class if a Netty buffer, or another reference-counted object in this JVM, became
 /// unreachable without being released. JUnit applies this extension to every system test.
 ///
-/// Netty's own detector samples buffers, and only logs a leak at some later allocation.
+/// Netty's own detector is not enough, because it only samples buffers, and only logs a leak at
+/// some later allocation.
 ///
 /// Owner: any thread.
 public final class LeakCheck implements BeforeAllCallback, AfterAllCallback {
@@ -62,7 +63,8 @@ public final class LeakCheck implements BeforeAllCallback, AfterAllCallback {
     }
   }
 
-  /// `System.gc()` is disabled in testing/jvm.options.
+  /// Forces a garbage collection through JMX, because `System.gc()` is disabled in
+  /// testing/jvm.options.
   private static void collectGarbage() throws JMException {
     ManagementFactory.getPlatformMBeanServer()
         .invoke(new ObjectName("com.sun.management:type=DiagnosticCommand"), "gcRun", null, null);

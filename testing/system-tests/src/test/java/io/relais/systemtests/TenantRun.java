@@ -10,8 +10,9 @@ import org.junit.jupiter.api.extension.ClassTemplateInvocationContextProvider;
 import org.junit.jupiter.api.extension.Extension;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// One of the two runs of a class with [AlsoInTenant]. Such a class runs on one thread, and starts
-/// its nodes in fields and methods, so the thread remembers which run it is in.
+/// One of the two runs of a test class that is annotated with [AlsoInTenant]. Such a class runs on
+/// one thread and starts its nodes in field initializers and methods, so a thread-local records
+/// which run is active.
 public record TenantRun(boolean isInTenant)
     implements ClassTemplateInvocationContext,
         BeforeClassTemplateInvocationCallback,
@@ -35,12 +36,12 @@ public record TenantRun(boolean isInTenant)
     return IS_ACTIVE.get();
   }
 
-  /// The operator's name for a topic or filter that the clients of the test use.
+  /// Returns the name under which an operator sees a topic or filter that the test's clients use.
   public static String topic(String localTopic) {
     return isActive() ? MOUNT.mounted(localTopic) : localTopic;
   }
 
-  /// The operator's name for a client of the test.
+  /// Returns the client ID under which an operator sees one of the test's clients.
   public static String clientId(String localId) {
     return isActive() ? MOUNT.mountedId(localId) : localId;
   }

@@ -9,7 +9,7 @@ import io.relais.testkit.EachVersion;
 import io.relais.testkit.Transcript;
 import org.junit.jupiter.api.Test;
 
-/// The notation of wire transcripts against a real broker.
+/// Tests the wire transcript notation against a real broker.
 @AgainstBroker
 class TranscriptTest {
   @EachVersion

@@ -23,10 +23,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/// A process that runs one command of `relais` after the other. Most commands of `manager` and
-/// `ctl` cost far less than the start of a JVM, and they keep nothing in memory.
+/// A long-lived process that runs `relais` commands one after another. This saves time, because
+/// most `manager` and `ctl` commands cost far less than starting a JVM, and they keep no state in
+/// memory.
 ///
-/// Owner: the thread of the test.
+/// Owner: the test's thread.
 public final class WarmProgram implements AutoCloseable {
   private static final String BETWEEN_WORDS = "\0";
   private static final String BEFORE_CODE = "\0ended with ";
@@ -36,7 +37,8 @@ public final class WarmProgram implements AutoCloseable {
   private final Map<String, String> environment;
   private final Process process;
 
-  /// @param errors a file that gets standard error. Null: it is a part of the output
+  /// @param errors the file that receives standard error, or null to merge standard error into the
+  ///   output
   public WarmProgram(Path folder, Map<String, String> environment, @Nullable Path errors)
       throws IOException {
     this.environment = Map.copyOf(environment);
@@ -54,7 +56,8 @@ public final class WarmProgram implements AutoCloseable {
     process = builder.start();
   }
 
-  /// Local nodes inherit the class path, so it must not have the other files of the tests.
+  /// Copies the `Loop` class into a separate directory. Local nodes inherit the class path, so it
+  /// must not contain the other test files.
   private static Path classesOfTheLoop(Path folder) throws IOException {
     Path classes = Files.createTempDirectory(folder, "classes");
     String name = Loop.class.getName().replace('.', '/') + ".class";
@@ -97,7 +100,7 @@ public final class WarmProgram implements AutoCloseable {
     process.onExit().join();
   }
 
-  /// Does what [Main#main] does for each line of its input, but does not exit.
+  /// Runs each line of its input as a command, like [Main#main] but without exiting.
   static final class Loop {
     private Loop() {}
 

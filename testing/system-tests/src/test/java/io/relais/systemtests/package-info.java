@@ -1,4 +1,5 @@
-/// Real clients and servers against the real program. See testing/system-tests/README.md.
+/// Tests that run real clients and servers against the real Relais program. See
+/// testing/system-tests/README.md.
 @NullMarked
 package io.relais.systemtests;
 

@@ -10,10 +10,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// Stands on test classes whose methods take [Clients]: they run against one shared broker, and
-/// side by side, so that waiting for a keep-alive or an expiry costs no more than the longest wait.
-/// Each class runs three times: on one node, with its clients spread over three nodes, and in a
-/// tenant whose [Neighbour] uses the same client IDs and topics.
+/// Marks a test class whose methods take a [Clients] parameter. The methods run concurrently
+/// against one shared broker, so that waiting for keep-alives or expiries takes no longer than the
+/// longest single wait. Each class runs three times: on one node, with its clients spread over
+/// three nodes, and in a tenant whose [Neighbour] uses the same client IDs and topics.
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

@@ -8,20 +8,23 @@ import java.util.ServiceLoader;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A broker that tests talk to. Which one the shared tests use is said by the system property
-/// `relais.test.broker`: absent for Relais in this JVM, `process` for Relais as a program of its
-/// own, `mosquitto` for Debian's mosquitto, or `HOST:PORT` for one that runs already (several with
-/// commas for a cluster); other brokers show whether a test asks for more than the standard.
+/// A broker that tests connect to. The system property `relais.test.broker` selects the broker for
+/// the shared tests: unset for Relais in this JVM, `process` for Relais in a separate process,
+/// `mosquitto` for Debian's mosquitto, or `HOST:PORT` for a broker that is already running (a
+/// comma-separated list for a cluster). Running against other brokers shows whether a test demands
+/// more than the standard does.
 public interface BrokerUnderTest extends AutoCloseable {
-  /// Where it serves plain TCP.
+  /// Returns the address of the broker's plain TCP listener.
   InetSocketAddress tcp();
 
-  /// The node for a connection with this number. The nodes of a cluster take turns.
+  /// Returns the node that the connection with this number should use. A cluster assigns its nodes
+  /// round-robin.
   default BrokerUnderTest node(int number) {
     return this;
   }
 
-  /// If the clients of the tests belong to a tenant, the listener of another tenant.
+  /// Returns the listener of another tenant if the test clients belong to a tenant, and is empty
+  /// otherwise.
   default Optional<BrokerUnderTest> neighbour() {
     return Optional.empty();
   }
@@ -34,8 +37,9 @@ public interface BrokerUnderTest extends AutoCloseable {
   @Override
   void close();
 
-  /// Starts Relais within this JVM. The test kit depends on nothing of Relais but its protocol, so
-  /// the module whose tests want this provides it as a service.
+  /// Starts Relais within this JVM. The test kit depends only on the protocol module of Relais, so
+  /// a module whose tests need an embedded broker provides an implementation through
+  /// `ServiceLoader`.
   interface Embedding {
     BrokerUnderTest start();
 
@@ -46,7 +50,8 @@ public interface BrokerUnderTest extends AutoCloseable {
     BrokerUnderTest startInTenant();
   }
 
-  /// Empty if `relais.test.broker` names another broker, or no module provides one.
+  /// Returns the [Embedding] service. The result is empty if `relais.test.broker` names another
+  /// broker, or if no module provides the service.
   static Optional<Embedding> embedding() {
     return System.getProperty("relais.test.broker", "").isEmpty()
         ? ServiceLoader.load(Embedding.class).findFirst()
@@ -87,12 +92,13 @@ public interface BrokerUnderTest extends AutoCloseable {
     }
   }
 
-  /// What it printed last, for failures; null where it is not ours.
+  /// Returns the broker's recent output for failure reports, or null if the tests did not start the
+  /// broker process.
   default @Nullable String output() {
     return null;
   }
 
-  /// One that somebody else started and ends.
+  /// An external broker, which the tests neither start nor stop.
   record Elsewhere(List<InetSocketAddress> nodes) implements BrokerUnderTest {
     public Elsewhere(InetSocketAddress tcp) {
       this(List.of(tcp));
@@ -110,7 +116,7 @@ public interface BrokerUnderTest extends AutoCloseable {
 
     @Override
     public void close() {
-      // not ours
+      // the tests did not start this broker, so they do not stop it
     }
   }
 }

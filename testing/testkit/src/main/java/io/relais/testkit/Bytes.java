@@ -5,13 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.ByteArrayOutputStream;
 import java.util.HexFormat;
 
-/// Builds bytes by hand, above all packets that no encoder would write.
+/// Builds byte sequences by hand, mainly for packets that no encoder would write.
 ///
-/// Owner: the thread that builds.
+/// Owner: the thread that builds the bytes.
 public final class Bytes {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-  /// @param hex pairs of hex digits; blanks between them do not count
+  /// @param hex pairs of hex digits; whitespace is ignored
   public static byte[] hex(String hex) {
     return HexFormat.of().parseHex(hex.replaceAll("\\s+", ""));
   }
@@ -31,7 +31,7 @@ public final class Bytes {
     return u16((int) (value >>> 16)).u16((int) value);
   }
 
-  /// A Variable Byte Integer in its shortest form.
+  /// Appends a Variable Byte Integer in its shortest form.
   public Bytes variable(int value) {
     int rest = value;
     while (rest >= 0x80) {
@@ -42,12 +42,13 @@ public final class Bytes {
     return this;
   }
 
-  /// A string with its two bytes of length.
+  /// Appends a string with a two-byte length prefix.
   public Bytes string(String value) {
     return binary(value.getBytes(UTF_8));
   }
 
-  /// Bytes with their two bytes of length; the way to write a string that is not UTF-8.
+  /// Appends bytes with a two-byte length prefix. Use this to write a string that is not valid
+  /// UTF-8.
   public Bytes binary(byte[] value) {
     if (value.length > 0xFFFF) {
       throw new IllegalArgumentException(
@@ -73,8 +74,8 @@ public final class Bytes {
     return out.toByteArray();
   }
 
-  /// These bytes as the body of a packet: the first byte and a correct Remaining Length before
-  /// them.
+  /// Returns a packet with these bytes as its body, preceded by `firstByte` and a correct Remaining
+  /// Length.
   public byte[] packet(int firstByte) {
     byte[] body = toArray();
     return new Bytes().u8(firstByte).variable(body.length).raw(body).toArray();

@@ -8,10 +8,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The clients of one test. Their connections end with the test, and no other test uses their ids
-/// and topics, so tests can share a broker.
+/// The clients of one test. Their connections are closed when the test ends, and no other test uses
+/// their IDs and topics, so tests can share a broker.
 ///
-/// Owner: the test's thread.
+/// Owner: the test thread.
 public final class Clients implements AutoCloseable {
   private static final AtomicInteger TESTS = new AtomicInteger();
   private static final String RUN = Long.toString(System.nanoTime() & 0xFFFFF, 36);
@@ -32,14 +32,14 @@ public final class Clients implements AutoCloseable {
     return broker;
   }
 
-  /// A client id of letters and digits, at most 23 of them.
+  /// Returns a unique client ID of at most 23 letters and digits.
   public String id() {
     String id = prefix + "c" + ++ids;
     neighbour().ifPresent(tenant -> tenant.useClientId(id));
     return id;
   }
 
-  /// A topic such as `t1/3`: two levels, with nothing below it.
+  /// Returns a unique topic such as `t1/3`. It has two levels, and no other topic is below it.
   public String topic() {
     String topic = prefix + "/" + ++topics;
     neighbour().ifPresent(tenant -> tenant.useTopic(topic));
@@ -57,14 +57,15 @@ public final class Clients implements AutoCloseable {
     return Optional.ofNullable(neighbour);
   }
 
-  /// A TCP connection on which nothing was sent yet. In a cluster, each one goes to the next node.
+  /// Opens a TCP connection without sending anything. In a cluster, each new connection goes to the
+  /// next node.
   public MqttSocket open(ProtocolVersion version) {
     return over(broker.node(test + sockets.size()).link(), version);
   }
 
-  /// The same over another link, which closes with the test.
+  /// Like [#open], but uses the given link, which is closed when the test ends.
   public MqttSocket over(Link link, ProtocolVersion version) {
-    var _ = neighbour(); // also for a test that chooses its own names
+    var _ = neighbour(); // starts the neighbour even if the test chooses its own IDs and topics
     // A, B, ..., Z, A1, B1, ...
     int n = sockets.size();
     String name = (char) ('A' + n % 26) + (n < 26 ? "" : String.valueOf(n / 26));
@@ -73,7 +74,7 @@ public final class Clients implements AutoCloseable {
     return socket;
   }
 
-  /// A client with an id of its own and a session that ends with the connection.
+  /// Connects a client with a unique ID and a session that ends with the connection.
   public MqttSocket connected(ProtocolVersion version) {
     return connected(version, options -> options);
   }
@@ -84,7 +85,7 @@ public final class Clients implements AutoCloseable {
     return socket;
   }
 
-  /// Adds what these clients and the broker said to the report of a failed test.
+  /// Adds the packets that these clients exchanged with the broker to the report of a failed test.
   public void explain(Throwable failure) {
     List<String> conversations = new ArrayList<>();
     for (MqttSocket socket : sockets) {
@@ -93,7 +94,8 @@ public final class Clients implements AutoCloseable {
     failure.addSuppressed(new Conversations(String.join("\n\n", conversations)));
   }
 
-  /// A throwable, because that is what reports show; it has no stack trace.
+  /// The exchanged packets, wrapped in a throwable without a stack trace so that test reports show
+  /// them.
   private static final class Conversations extends Throwable {
     private static final long serialVersionUID = 1L;
 

@@ -9,9 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/// Runs programs to their end.
+/// Runs programs and waits for them to exit.
 ///
-/// Limits: 10 minutes for each.
+/// Limits: 10 minutes per program.
 public final class Commands {
   private static final int MINUTES_MAX = 10;
 
@@ -43,7 +43,7 @@ public final class Commands {
     }
   }
 
-  /// Whether the process ended in time. If not, it is stopped.
+  /// Waits for the process and returns whether it exited in time. If it did not, it is stopped.
   static boolean awaitEnd(Process process) {
     try {
       return process.waitFor(MINUTES_MAX, TimeUnit.MINUTES);
@@ -58,12 +58,14 @@ public final class Commands {
     }
   }
 
-  /// Tests run in the folder of their module.
+  /// Resolves a path against the repository root, relying on the fact that tests run in their
+  /// module's folder.
   public static Path inRepository(String path) {
     return Path.of("../..", path).toAbsolutePath().normalize();
   }
 
-  /// Where this build has put the classes of each module, like `target` or `target/incremental`.
+  /// Returns the folder within each module that holds this build's classes, like `target` or
+  /// `target/incremental`.
   public static String buildFolder() {
     return System.getProperty("relais.build.folder", "target");
   }

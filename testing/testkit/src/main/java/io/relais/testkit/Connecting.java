@@ -10,10 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a test wants to say in a CONNECT; all that it does not mention is absent, the session is
-/// clean and keep-alive is off.
+/// A builder for the CONNECT packet that a test sends. By default, optional fields are absent, the
+/// session is clean and keep-alive is off.
 ///
-/// Owner: the test's thread.
+/// Owner: the test thread.
 public final class Connecting {
   private final ProtocolVersion version;
   private final List<Properties.Entry> properties = new ArrayList<>();
@@ -35,14 +35,14 @@ public final class Connecting {
     return this;
   }
 
-  /// Clean Start or CleanSession 0: takes the session up that exists.
+  /// Sets Clean Start (CleanSession in 3.x) to 0, which resumes an existing session.
   public Connecting resuming() {
     clean = false;
     return this;
   }
 
-  /// A session that outlives its connection, in each version's own way: Clean Start 0 with an
-  /// expiry of ten minutes in 5.0, CleanSession 0 in 3.x.
+  /// Requests a session that outlives its connection: Clean Start 0 with a session expiry of ten
+  /// minutes in 5.0, CleanSession 0 in 3.x.
   public Connecting persistent() {
     return version.isV5() ? resuming().sessionExpiry(600) : resuming();
   }
@@ -102,7 +102,7 @@ public final class Connecting {
     return properties(Properties.builder().add(property, value).build());
   }
 
-  /// Adds to the properties that stand already.
+  /// Appends to the properties that were already added.
   public Connecting properties(Properties more) {
     properties.addAll(more.entries());
     return this;

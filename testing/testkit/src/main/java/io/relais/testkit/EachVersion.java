@@ -9,7 +9,7 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A test that holds in MQTT 3.1, 3.1.1 and 5.0; its first parameter is the version.
+/// Runs a test once each for MQTT 3.1, 3.1.1 and 5.0. The test's first parameter is the version.
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

@@ -28,14 +28,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A simulated disk that can lose power, fail and be slow. Start the process with [#environment()].
-/// The process then loads `faultydisk.c`, which keeps a copy of everything that is safely on the
-/// disk. After the process was killed, [#cut] restores the directory from this copy.
+/// The process then loads `faultydisk.c`, which keeps a copy of everything that is durably on the
+/// disk. After the process has been killed, [#cut] restores the directory from this copy.
 ///
-/// The copy contains the contents of a file at its last fsync, and the names in a directory at that
-/// directory's last fsync. Most real file systems keep more.
+/// The copy contains the contents of each file at its last fsync, and the names in each directory
+/// at that directory's last fsync. Most real file systems keep more.
 ///
-/// Owner: the thread of the test. Any thread may set faults. It supports one process at a time,
-/// which must not run during [#cut].
+/// Owner: the test thread. Any thread may set faults. The disk supports one process at a time,
+/// which must not be running during [#cut].
 public final class FaultyDisk {
   private static final int CONTROL_BYTES = 4_096;
   private static final long PAGE_BYTES = 4_096;
@@ -44,7 +44,7 @@ public final class FaultyDisk {
   private static final VarHandle NUMBER =
       MethodHandles.byteBufferViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-  // Positions in `struct control`.
+  // Byte offsets of the fields in `struct control`.
   private static final int SYNC_ERROR = 0;
   private static final int SYNC_PASSES = 8;
   private static final int WRITE_ERROR = 16;
@@ -58,10 +58,10 @@ public final class FaultyDisk {
   private static final int FAULTS = 80;
   private static final int VIOLATIONS = 88;
 
-  /// Kills the process instead of returning an error.
+  /// A special error value that kills the process instead of returning an error.
   private static final int KILLED = -1;
 
-  /// The error of a failing call.
+  /// The error that a failing system call returns.
   public enum Fault {
     EIO(5),
     ENOSPC(28),
@@ -74,25 +74,25 @@ public final class FaultyDisk {
     }
   }
 
-  /// What else is there after a power cut.
+  /// What survives a power cut in addition to the synced data.
   public enum Remains {
-    /// Nothing.
+    /// Only synced data survives.
     STRICT,
-    /// The first part of the data that was appended to files after their last sync, and the first
+    /// A prefix of the data that was appended to each file after its last sync, and the first few
     /// of the sectors (512 bytes) that were overwritten.
     TORN,
-    /// The same, with zeros or garbage in place of the rest that was appended to log files (`*.log`
-    /// and `log_inprogress_*`).
+    /// Like [#TORN], but in log files (`*.log` and `log_inprogress_*`) the rest of the appended
+    /// data is replaced by zeros or garbage.
     TORN_AND_DIRTY,
     /// Some pages (4 KiB) of the data that was appended to log files after their last sync, with
     /// zeros in place of the others. In all files, some of the overwritten pages are new and the
     /// others are old.
     HOLES,
-    /// All file names, with the contents of their last sync.
+    /// All file names, even unsynced ones. Each file has the contents of its last sync.
     NAMES
   }
 
-  private static byte @Nullable [] compiled; // once for each JVM
+  private static byte @Nullable [] compiled; // the library, compiled once per JVM
 
   private final Path watched;
   private final Path image;
@@ -176,7 +176,8 @@ public final class FaultyDisk {
     return library;
   }
 
-  /// The directory for the process. It exists, but the process must sync what it creates there.
+  /// Returns the directory on the simulated disk. It already exists, but the process must sync
+  /// whatever it creates there.
   public Path watched() {
     return watched;
   }
@@ -192,31 +193,32 @@ public final class FaultyDisk {
 
   // Faults
 
-  /// Lets fsync and fdatasync fail after a number of successful calls.
+  /// Makes fsync and fdatasync fail after `passes` successful calls.
   public void failSyncs(Fault fault, int passes) {
     set(SYNC_PASSES, passes);
     set(SYNC_ERROR, fault.errno);
   }
 
-  /// Lets writes fail after a number of successful calls. Also calls that create or extend files.
+  /// Makes writes fail after `passes` successful calls. This includes calls that create or extend
+  /// files.
   public void failWrites(Fault fault, int passes) {
     set(WRITE_PASSES, passes);
     set(WRITE_ERROR, fault.errno);
   }
 
-  /// Lets all reads fail.
+  /// Makes all reads fail.
   public void failReads(Fault fault) {
     set(READ_ERROR, fault.errno);
   }
 
-  /// Kills the process before a write, after a number of successful ones.
+  /// Kills the process just before a write, after `passes` successful writes.
   public void killAtWrite(int passes) {
     set(WRITE_PASSES, passes);
     set(WRITE_ERROR, KILLED);
   }
 
-  /// Kills the process before a sync, after a number of successful ones. What it has written before
-  /// is there, unless the power is cut too.
+  /// Kills the process just before a sync, after `passes` successful syncs. Data that the process
+  /// has already written survives, unless the power is cut too.
   public void killAtSync(int passes) {
     set(SYNC_PASSES, passes);
     set(SYNC_ERROR, KILLED);
@@ -232,7 +234,7 @@ public final class FaultyDisk {
     set(SYNC_MILLIS, delay.toMillis());
   }
 
-  /// Syncs succeed, but store nothing.
+  /// Makes syncs report success without storing anything.
   public void lie() {
     set(LIES, 1);
   }
@@ -285,7 +287,7 @@ public final class FaultyDisk {
     }
   }
 
-  /// Cuts the power. The process must have ended.
+  /// Cuts the power. The process must have exited.
   public Cut cut(Remains remains, Random random) {
     List<String> losses = new ArrayList<>();
     try {
@@ -300,7 +302,7 @@ public final class FaultyDisk {
     return new Cut(remains, losses);
   }
 
-  /// @param real the directory as the process saw it; null: it did not exist
+  /// @param real the directory as the process saw it, or null if it did not exist
   private void restore(
       @Nullable Path real,
       String inode,
@@ -355,7 +357,7 @@ public final class FaultyDisk {
     }
   }
 
-  /// Keeps a name that was not synced.
+  /// Restores a file whose directory entry was not synced.
   private void unsyncedName(
       Path current, Path to, Path displayPath, Random random, List<String> losses)
       throws IOException {
@@ -408,7 +410,7 @@ public final class FaultyDisk {
     try (FileChannel from = FileChannel.open(current, StandardOpenOption.READ)) {
       ByteBuffer part = ByteBuffer.wrap(bytes);
       while (part.hasRemaining() && from.read(part, durable + part.position()) >= 0) {
-        // until all of it is read
+        // repeat until the buffer is full or the file ends
       }
     }
     if (remains == Remains.HOLES) {
@@ -432,7 +434,7 @@ public final class FaultyDisk {
   /// Copies some of the blocks that were overwritten after the last sync. A disk writes a sector
   /// completely or not at all.
   ///
-  /// @param to has the contents of the last sync
+  /// @param to the file to update, which has the contents of the last sync
   private static void overwrite(
       Path current, Path to, Remains remains, Random random, List<String> losses)
       throws IOException {
@@ -464,6 +466,8 @@ public final class FaultyDisk {
             .formatted(arrived.size(), changed.size(), block));
   }
 
+  /// Zeroes random pages of `bytes`, and returns the number of zeroed pages.
+  ///
   /// @param start the position of these bytes in the file
   private static int punch(byte[] bytes, long start, Random random) {
     int holes = 0;

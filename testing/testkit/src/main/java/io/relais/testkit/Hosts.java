@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
-/// Booted Debian machines with systemd, sshd and sudo. They reach each other and this machine, and
-/// nothing else. `apt-get update && apt-get install docker.io` works on them.
+/// Booted Debian machines with systemd, sshd and sudo. They can reach each other and this machine,
+/// but nothing else. `apt-get update && apt-get install docker.io` works on them.
 ///
 /// The script `testing/system-tests/hosts` does the work. It also removes the hosts if this JVM
 /// dies.
@@ -34,7 +34,8 @@ public final class Hosts implements AutoCloseable {
     this.network = network;
   }
 
-  /// Returns when sshd answers on all hosts. Skips the test if this machine cannot boot them.
+  /// Boots the hosts and waits until sshd responds on all of them. Skips the test if this machine
+  /// cannot boot them.
   public static Hosts start(int count) {
     assumePossible();
     Path folder =
@@ -81,12 +82,13 @@ public final class Hosts implements AutoCloseable {
     return folder.resolve("key");
   }
 
-  /// The variable `folder` of the module `testing/system-tests/terraform`, which adds hosts.
+  /// Returns the value for the `folder` variable of the Terraform module in
+  /// `testing/system-tests/terraform`, which adds hosts.
   public Path folder() {
     return folder;
   }
 
-  /// @param number counts from 0
+  /// @param number the zero-based index of the host
   public Host host(int number) {
     return new Host(folder.toString(), Integer.toString(number), network + "." + (10 + number));
   }
@@ -122,24 +124,24 @@ public final class Hosts implements AutoCloseable {
 
     /// Runs a script as root with `sh -e`, without SSH. Fails unless the exit code is 0.
     ///
-    /// @return standard output and standard error, without white space at the ends
+    /// @return standard output and standard error, without leading and trailing whitespace
     public String run(String script) {
       return Commands.run(SCRIPT, "run", folder, number, script).strip();
     }
 
-    /// Copies a file to the host, where everybody may read it.
+    /// Copies a file to the host and makes it world-readable.
     public void put(Path file, String path) {
       String script = "install -D -m 644 /dev/stdin '" + path + "'";
       Commands.run(
           new ProcessBuilder(SCRIPT, "run", folder, number, script).redirectInput(file.toFile()));
     }
 
-    /// Ends all processes at once, without closing their connections. The files stay.
+    /// Kills all processes on the host at once, without closing their connections. Files are kept.
     public void kill() {
       Commands.run(SCRIPT, "kill", folder, number);
     }
 
-    /// Boots the host after [#kill()], and waits until sshd answers.
+    /// Boots the host after [#kill()], and waits until sshd responds.
     public void boot() {
       Commands.run(SCRIPT, "boot", folder, number);
     }

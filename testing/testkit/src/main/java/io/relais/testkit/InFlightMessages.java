@@ -25,7 +25,8 @@ public final class InFlightMessages<M> {
 
   private record Entry<M>(Packet.Publish publish, M message, boolean hasPubrec) {}
 
-  /// By packet ID, in the order in which the pending PUBLISH or PUBREL was first sent.
+  /// The in-flight messages by packet ID, in the order in which the pending PUBLISH or PUBREL was
+  /// first sent.
   private final Map<Integer, Entry<M>> entries = new LinkedHashMap<>();
 
   private int lastPacketId;

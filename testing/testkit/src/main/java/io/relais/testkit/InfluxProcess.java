@@ -13,9 +13,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// Debian's InfluxDB 1 on a free port of the loopback. It requires a password.
+/// Debian's InfluxDB 1 on a free loopback port, with password authentication enabled.
 ///
-/// Owner: the test's thread.
+/// Owner: the test thread.
 public final class InfluxProcess implements AutoCloseable {
   public static final String USER = "admin";
   public static final String PASSWORD = "secret-of-the-test";
@@ -24,7 +24,7 @@ public final class InfluxProcess implements AutoCloseable {
   private final int port = ServerProcess.freePort();
   private ServerProcess process;
 
-  /// @param directory for its data
+  /// @param directory the directory for InfluxDB's data
   public InfluxProcess(Path directory) throws IOException, InterruptedException {
     this.directory = directory;
     Files.writeString(
@@ -64,7 +64,7 @@ public final class InfluxProcess implements AutoCloseable {
     return "http://127.0.0.1:" + port;
   }
 
-  /// @return the answer as JSON, with times in nanoseconds
+  /// @return the response as JSON, with times in nanoseconds
   public String query(String database, String statement) throws IOException, InterruptedException {
     URI uri =
         URI.create(
@@ -89,14 +89,14 @@ public final class InfluxProcess implements AutoCloseable {
     }
   }
 
-  /// Sends SIGKILL and waits for the end.
+  /// Sends SIGKILL and waits for the process to exit.
   public void kill() {
     process.kill();
     process.awaitEnd(Duration.ofMinutes(1));
     process.close();
   }
 
-  /// After [#kill], with the same port and data.
+  /// Restarts the server after [#kill], with the same port and data.
   public void startAgain() {
     process = launch(directory);
   }

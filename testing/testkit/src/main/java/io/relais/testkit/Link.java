@@ -15,10 +15,11 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
-/// The bytes between a test client and a broker, whatever carries them.
+/// A byte stream between a test client and a broker, over any transport.
 ///
-/// @param cut ends the connection as a failing network does: TCP is reset where there is one
-/// @param close ends it in order
+/// @param cut drops the connection as a network failure would, with a TCP reset if the transport
+///   uses TCP
+/// @param close closes the connection gracefully
 public record Link(InputStream in, OutputStream out, Closeable cut, Closeable close) {
   private static final int CONNECT_MILLIS = 5_000;
 
@@ -27,7 +28,8 @@ public record Link(InputStream in, OutputStream out, Closeable cut, Closeable cl
     return of(socket, socket);
   }
 
-  /// @param context decides about trust; the host's name is checked as HTTPS does it
+  /// @param context determines which certificates are trusted; the host name is verified as in
+  ///   HTTPS
   public static Link tls(InetSocketAddress to, SSLContext context) throws IOException {
     Socket socket = dial(to);
     SSLSocket tls =
@@ -59,9 +61,10 @@ public record Link(InputStream in, OutputStream out, Closeable cut, Closeable cl
         Channels.newInputStream(channel), Channels.newOutputStream(channel), channel, channel);
   }
 
-  /// This link after a WebSocket handshake; see [WebSocketClient].
+  /// Performs a WebSocket handshake on this link and returns the upgraded link. See
+  /// [WebSocketClient].
   ///
-  /// @param subprotocols offered, in this order
+  /// @param subprotocols the subprotocols to offer, in this order
   public Link webSocket(String host, String path, List<String> subprotocols) throws IOException {
     return WebSocketClient.shake(this, host, path, subprotocols, List.of()).asLink();
   }

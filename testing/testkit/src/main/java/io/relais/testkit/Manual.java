@@ -7,7 +7,7 @@ import java.nio.file.Files;
 public final class Manual {
   private Manual() {}
 
-  /// The first block of commands under a heading.
+  /// Returns the first code block below a heading in `docs/NAME.md`.
   public static String documented(String name, String heading) throws IOException {
     String page = Files.readString(Commands.inRepository("docs/" + name + ".md"));
     return page.substring(page.indexOf("# " + heading + "\n")).split("```[a-z]*\n", 3)[1];

@@ -5,8 +5,8 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Debian's mosquitto on a free port of the loopback, without a configuration: a second opinion on
-/// our tests.
+/// Debian's mosquitto on a free loopback port, without a configuration file. It is used to
+/// cross-check our tests against another broker.
 ///
 /// Owner: any thread.
 public final class MosquittoProcess implements BrokerUnderTest {
@@ -31,7 +31,8 @@ public final class MosquittoProcess implements BrokerUnderTest {
     return new MosquittoProcess(process, tcp);
   }
 
-  /// Whether this line of its output says that it listens. An earlier one may contain the word too.
+  /// Whether this line of mosquitto's output says that it is listening. Only the end of the line is
+  /// matched, because an earlier line may also contain "running".
   public static boolean saysReady(String line) {
     return line.endsWith(" running");
   }

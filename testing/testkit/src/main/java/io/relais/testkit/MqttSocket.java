@@ -46,7 +46,7 @@ public final class MqttSocket implements AutoCloseable {
   private static final int TRACE_MAX = 60;
   private static final AtomicInteger FENCES = new AtomicInteger();
 
-  /// What the socket has received.
+  /// An event that the reader thread has received from the socket.
   private sealed interface Event {}
 
   /// @param body everything after the fixed header
@@ -181,8 +181,8 @@ public final class MqttSocket implements AutoCloseable {
       link.out().write(bytes);
       link.out().flush();
     } catch (IOException e) {
-      // The server may close the connection while a test is still writing. What it sent before is
-      // important.
+      // The server may close the connection while a test is still writing. Do not fail here,
+      // because the test must still read what the server sent before closing.
       note("! writing failed: " + e.getMessage());
     }
     return this;
@@ -262,7 +262,8 @@ public final class MqttSocket implements AutoCloseable {
     return expect(Packet.Publish.class);
   }
 
-  /// The next packet must be this acknowledgement with this packet ID and success.
+  /// The next packet must be an acknowledgement of this type, with this packet ID and a success
+  /// reason code.
   public void expectAck(PacketType type, int packetId) {
     Packet packet = next(type + " id=" + packetId, timeout);
     boolean fits =
@@ -337,7 +338,8 @@ public final class MqttSocket implements AutoCloseable {
     return reason;
   }
 
-  /// Waits for the next packet, and leaves it unread unless it is this refusal.
+  /// Waits for the next packet, and returns whether the server refused the client with this reason
+  /// or closed the connection. Any packet other than DISCONNECT is left unread.
   public boolean isRefusedWith(ReasonCode reason) {
     Packet other = expectRefusedOr(reason);
     if (other != null) {
@@ -363,7 +365,7 @@ public final class MqttSocket implements AutoCloseable {
     return packet;
   }
 
-  /// The server must answer a ping and send nothing before.
+  /// Sends a ping. The server must respond to it without sending anything else first.
   public void expectSilence() {
     sendPing();
     Packet packet = next("PINGRESP", timeout);
@@ -372,9 +374,10 @@ public final class MqttSocket implements AutoCloseable {
     }
   }
 
-  /// Nothing that `publisher` has published so far may arrive. The publisher sends another message
-  /// with QoS 1, and that must be the next one. This works because messages from one connection to
-  /// another stay in order. Both windows must have room.
+  /// Asserts that none of the messages that `publisher` has published so far arrive. The publisher
+  /// sends a marker message with QoS 1, which must be the next message received. This works because
+  /// messages from one connection to another stay in order. The in-flight windows of both clients
+  /// must have a free slot.
   public void expectNothingFrom(MqttSocket publisher) {
     String fence = fence();
     int id = nextPacketId();
@@ -384,9 +387,10 @@ public final class MqttSocket implements AutoCloseable {
     expectMarker(fence);
   }
 
-  /// No more retained messages may arrive for the subscriptions so far. `publisher` retains another
-  /// message, this client subscribes to it, and it must be the next one. This works because the
-  /// server handles SUBSCRIBE packets in order. Retained messages may arrive after SUBACK.
+  /// Asserts that no more retained messages arrive for the existing subscriptions. `publisher`
+  /// retains a marker message and this client subscribes to it; the marker must be the next message
+  /// received. This works because the server handles SUBSCRIBE packets in order. Waiting for SUBACK
+  /// is not enough, because retained messages may arrive after it.
   public void expectNothingRetained(MqttSocket publisher) {
     String fence = fence();
     publisher.publishRetained(fence, "marker", 1);
@@ -410,8 +414,9 @@ public final class MqttSocket implements AutoCloseable {
     expectAck(PacketType.UNSUBACK, id);
   }
 
-  /// Nothing may arrive during this time. Use it only for tests that are about time. Otherwise,
-  /// [#expectSilence()] and [#expectNothingFrom(MqttSocket)] are faster and more reliable.
+  /// Asserts that nothing arrives during the given time. Use this only in tests that are about
+  /// timing. Otherwise, [#expectSilence()] and [#expectNothingFrom(MqttSocket)] are faster and more
+  /// reliable.
   public void expectNothingFor(Duration time) {
     if (!aside.isEmpty()) {
       throw failure("expected nothing");
@@ -480,8 +485,8 @@ public final class MqttSocket implements AutoCloseable {
     return unsuback;
   }
 
-  /// Publishes each number of a range with QoS 1, all at once. A cluster then needs far fewer
-  /// entries than for one after the other.
+  /// Publishes each number in a range with QoS 1, all in one write. A cluster then needs far fewer
+  /// log entries than if the messages were published one at a time.
   public MqttSocket publishNumbers(String topic, int from, int below) {
     List<Packet.Publish> all =
         IntStream.range(from, below)
@@ -542,7 +547,7 @@ public final class MqttSocket implements AutoCloseable {
     disconnect(ReasonCode.SUCCESS, Properties.NONE);
   }
 
-  /// @param reason not sent in 3.x
+  /// @param reason the reason code, which is not sent in 3.x
   public void disconnect(ReasonCode reason, Properties properties) {
     send(new Packet.Disconnect(reason, properties));
     expectClosed();
@@ -577,13 +582,13 @@ public final class MqttSocket implements AutoCloseable {
     }
   }
 
-  /// A packet ID that this socket has not used yet.
+  /// Returns the next packet ID, wrapping around to 1 after 65,535.
   public int nextPacketId() {
     lastPacketId = lastPacketId % 0xFFFF + 1;
     return lastPacketId;
   }
 
-  // Ending
+  // Closing
 
   /// Breaks the connection, like a network failure.
   public void cut() {

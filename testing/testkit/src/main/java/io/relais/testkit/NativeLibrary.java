@@ -7,8 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// The store's native library, unpacked once for all brokers that this JVM starts. Each would
-/// otherwise unpack its own, and one that is killed leaves those 17 MB in the temporary folder.
+/// The store's native library, unpacked once for all brokers that this JVM starts. Otherwise, each
+/// broker would unpack its own copy, and a killed broker would leave those 17 MB in the temporary
+/// folder.
 final class NativeLibrary {
   private static final String NAME =
       System.getProperty("os.arch").equals("aarch64")
@@ -19,7 +20,7 @@ final class NativeLibrary {
 
   private NativeLibrary() {}
 
-  /// What a JVM needs to find it.
+  /// Returns the JVM options that a broker process needs to find the library.
   static List<String> options() {
     return OPTIONS;
   }
@@ -27,7 +28,7 @@ final class NativeLibrary {
   private static List<String> unpack() {
     try (InputStream in = ClassLoader.getSystemResourceAsStream(NAME)) {
       if (in == null) {
-        return List.of(); // it unpacks what it has
+        return List.of(); // the broker then unpacks the library itself
       }
       Path folder = Files.createTempDirectory("relais-native");
       Path file = folder.resolve(NAME);

@@ -10,11 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// A second tenant that uses the client IDs and topics of one test. It has a persistent session for
-/// each client ID and a retained message on each topic, so the test fails if its clients notice the
-/// neighbour. [#close] fails if the neighbour has noticed the test.
+/// A second tenant that uses the same client IDs and topics as one test. It has a persistent
+/// session for each client ID and a retained message on each topic, so the test fails if its
+/// clients are affected by the neighbour. [#close] fails if the neighbour was affected by the test.
 ///
-/// Owner: the test's thread. Limits: uses the first [#NAMES_MAX] client IDs and topics.
+/// Owner: the test thread. Limits: uses only the first [#NAMES_MAX] client IDs and topics.
 final class Neighbour implements AutoCloseable {
   private static final int NAMES_MAX = 8;
   private static final String PAYLOAD = "from the neighbour";
@@ -54,7 +54,8 @@ final class Neighbour implements AutoCloseable {
     receiveOwnMessagesUntil(Packet.Puback.class);
   }
 
-  /// The neighbours of tests that run at the same time share the tenant, and see each other.
+  /// Skips messages from neighbours until `response` arrives. The neighbours of concurrent tests
+  /// share one tenant, so they receive each other's messages.
   private void receiveOwnMessagesUntil(Class<? extends Packet> response) {
     Packet next = subscriber.expectPacket();
     while (next instanceof Packet.Publish message) {

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/// The packages of `./relais package`, built from the classes of this JVM. Each one is built when a
-/// test first asks for it.
+/// The packages of `./relais package`, built from the classes of this JVM. Each package is built
+/// when a test first requests it.
 ///
 /// Owner: any thread.
 public final class Packages {
@@ -28,7 +28,7 @@ public final class Packages {
     return built("--archive");
   }
 
-  /// Its tag is `relais:` and [#version()].
+  /// Returns the container image, whose tag is `relais:` followed by [#version()].
   public static Path image() {
     return built("--image");
   }
@@ -37,7 +37,7 @@ public final class Packages {
     return built("--deb");
   }
 
-  /// The archive without a runtime, for the processor of this machine.
+  /// Returns the archive without a Java runtime, for this machine's CPU architecture.
   public static Path small() {
     return built("--small=" + CPU);
   }
@@ -46,20 +46,20 @@ public final class Packages {
     return read("VERSION").strip();
   }
 
-  /// Empty if the sources did not come from git.
+  /// Returns the commit, or an empty string if the sources did not come from git.
   public static String commit() {
     return Commands.run(Commands.inRepository("dist/packaging/commit").toString()).strip();
   }
 
-  /// As a node and `--version` tell it.
+  /// Returns the version as a node and `--version` report it.
   public static String versionWithCommit() {
     return commit().isEmpty() ? version() : version() + "+" + commit();
   }
 
-  /// The same program, which reports another version. It is unpacked at once, because it has only
-  /// the launcher, and links to the rest.
+  /// Returns an archive of the same program that reports another version. It unpacks quickly,
+  /// because it contains only the launcher and links to the other files.
   ///
-  /// @param unpacked where the host has the contents of [#archive()]
+  /// @param unpacked the path on the host where [#archive()] has been unpacked
   public static synchronized Path archiveWithVersion(String version, String unpacked) {
     Path file = FOLDER.resolve("relais-" + version + ".tar.gz");
     String script =
@@ -79,14 +79,16 @@ public final class Packages {
     return file;
   }
 
-  /// Version `9.9.9-broken`, in which `start` fails with exit code 1. All other commands work.
+  /// Returns an archive of version `9.9.9-broken`, in which `start` fails with exit code 1. All
+  /// other commands work.
   public static Path brokenArchive() {
     String failure =
         "[ \"$1\" != start ] || { echo 'relais: this version is broken' >&2; exit 1; }";
     return variant("9.9.9-broken", read("bin/relais").replace("set -eu", failure + "\nset -eu"));
   }
 
-  /// The last file that `./relais package` prints with these options, like `--deb --cpu=arm64`.
+  /// Runs `./relais package` once with these options, like `--deb --cpu=arm64`, and returns the
+  /// last file that it prints.
   public static synchronized Path built(String options) {
     return BUILT.computeIfAbsent(options, _ -> build(FOLDER, options));
   }
@@ -110,8 +112,8 @@ public final class Packages {
     return Path.of(output.lines().toList().getLast());
   }
 
-  /// A `PATH` for programs that build or read packages. It has faster substitutes for `gzip` and
-  /// `sha256sum`, which would otherwise take much of the CPU time of a build.
+  /// Returns a `PATH` for programs that build or read packages. It has faster substitutes for
+  /// `gzip` and `sha256sum`, which would otherwise take much of the CPU time of a build.
   public static String fastPath() {
     return Commands.inRepository("testing/system-tests/fast-tools") + ":" + System.getenv("PATH");
   }
@@ -125,7 +127,8 @@ public final class Packages {
     }
   }
 
-  /// Replaces the first part of the archive, which has only these two files.
+  /// Builds a variant of the archive by replacing its first part, which contains only `VERSION` and
+  /// the launcher.
   private static synchronized Path variant(String version, String launcher) {
     Path file = FOLDER.resolve("relais-" + version + ".tar.gz");
     String script =

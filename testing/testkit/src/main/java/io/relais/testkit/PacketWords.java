@@ -15,9 +15,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the words of one packet that a client sends, in the notation of [PacketText].
+/// Parses the text of one packet that a client sends, in the notation of [PacketText].
 ///
-/// Owner: the thread that reads.
+/// Owner: the thread that parses.
 final class PacketWords {
   private static final Pattern WORD = Pattern.compile("(?:[^\\s\"]|\"(?:\\\\.|[^\"\\\\])*\")+");
   private static final Pattern USER = Pattern.compile("user:(\"(?:\\\\.|[^\"\\\\])*\"|[^=]*)=(.*)");
@@ -29,7 +29,7 @@ final class PacketWords {
     words = split(text);
   }
 
-  /// Blanks part words, but for those within quotes.
+  /// Splits the text into words at whitespace, except within quotes.
   static List<String> split(String text) {
     List<String> words = new ArrayList<>();
     Matcher word = WORD.matcher(text);
@@ -39,7 +39,7 @@ final class PacketWords {
     return words;
   }
 
-  /// @param version where the text names none
+  /// @param version the MQTT version to use if the text does not name one
   Packet packet(ProtocolVersion version) {
     PacketType type = PacketType.valueOf(next("a packet type"));
     Packet packet =
@@ -151,7 +151,7 @@ final class PacketWords {
     return reason(next("a reason code"));
   }
 
-  /// @param word such as `0x8E`
+  /// @param word a reason code such as `0x8E`
   static ReasonCode reason(String word) {
     ReasonCode reason = ReasonCode.of(Integer.decode(word));
     if (reason == null) {

@@ -6,15 +6,16 @@ import java.net.ServerSocket;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// Ports that no other JVM of the tests uses. A JVM claims a range by listening on its first port
-/// until it ends.
+/// A range of ports that no other test JVM uses. A JVM claims a range by listening on its first
+/// port until the JVM exits.
 ///
 /// Owner: any thread.
 final class PortRange {
   private static final int FIRST_PORT = 20_000;
   private static final int RANGES = 10;
 
-  /// In blocks of 100. The 100 ports after each block go with it.
+  /// The number of ports that a range hands out, in blocks of 100. The 100 ports after each block
+  /// are reserved too, so a caller may also use `port + 100`.
   private static final int PORTS = 600;
 
   static final PortRange OWN = claim();

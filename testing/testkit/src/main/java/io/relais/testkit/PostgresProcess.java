@@ -16,10 +16,10 @@ import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/// Debian's PostgreSQL on a free port of the loopback, with its own data. It refuses to run as
-/// root, so root runs it as the user `postgres`.
+/// Debian's PostgreSQL on a free loopback port, with its own data directory. PostgreSQL refuses to
+/// run as root, so if the tests run as root, it runs as the user `postgres`.
 ///
-/// Owner: the test's thread.
+/// Owner: the test thread.
 public final class PostgresProcess implements AutoCloseable {
   public static final String USER = "relais";
   public static final String PASSWORD = "secret-of-the-test";
@@ -32,7 +32,8 @@ public final class PostgresProcess implements AutoCloseable {
   private final int port = ServerProcess.freePort();
   private ServerProcess process;
 
-  /// @param directory for its data. If it contains `server.crt` and `server.key`, TLS is on
+  /// @param directory the directory for the server's data. If it contains `server.crt` and
+  ///   `server.key`, TLS is enabled
   public PostgresProcess(Path directory) throws IOException {
     this.directory = directory;
     Files.writeString(directory.resolve("password"), PASSWORD);
@@ -48,7 +49,7 @@ public final class PostgresProcess implements AutoCloseable {
   }
 
   private ServerProcess launch() throws IOException {
-    // Without fsync, committed data still survives the end of the process.
+    // Even without fsync, committed data survives when the process is killed.
     String line =
         "postgres -D data -h 127.0.0.1,127.0.0.2 --unix_socket_directories= --fsync=off --dynamic_shared_memory_type=mmap -p "
             + port;
@@ -113,15 +114,16 @@ public final class PostgresProcess implements AutoCloseable {
     return rows;
   }
 
-  /// Sends SIGKILL to all its processes and waits for their end.
+  /// Sends SIGKILL to all of the server's processes and waits for them to exit.
   public void kill() throws IOException {
-    signal("STOP"); // so that it neither starts nor reaps processes
+    signal("STOP"); // so that the server neither starts nor reaps child processes
     awaitState(process.pid(), "T");
     List<ProcessHandle> children =
         ProcessHandle.of(process.pid()).orElseThrow().children().toList();
     children.forEach(ProcessHandle::destroyForcibly);
     for (ProcessHandle child : children) {
-      awaitState(child.pid(), "Z"); // until then, it holds shared memory that prevents a start
+      // until a child is a zombie, it holds shared memory that prevents a restart
+      awaitState(child.pid(), "Z");
     }
     process.kill();
     process.awaitEnd(TIMEOUT);
@@ -142,7 +144,7 @@ public final class PostgresProcess implements AutoCloseable {
     }
   }
 
-  /// After [#kill], with the same port and data.
+  /// Restarts the server after [#kill], with the same port and data.
   public void startAgain() throws IOException {
     process = launch();
   }
@@ -150,7 +152,7 @@ public final class PostgresProcess implements AutoCloseable {
   @Override
   public void close() throws IOException {
     if (process.isAlive()) {
-      signal("INT"); // SIGTERM would wait for all clients
+      signal("INT"); // SIGTERM would wait for all clients to disconnect
       process.awaitEnd(TIMEOUT);
     }
     process.close();

@@ -11,17 +11,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// A server of another project on a free port of the loopback. A test can kill it, and start it
-/// again with the same port and data.
+/// A third-party server on a free loopback port. A test can kill it and restart it with the same
+/// port and data.
 ///
-/// Owner: the test's thread.
+/// Owner: the test thread.
 public final class RealServer implements AutoCloseable {
   private final String scheme;
   private final int port;
   private final Supplier<ServerProcess> launcher;
   private ServerProcess process;
 
-  /// Returns when the server is ready.
+  /// Starts the server and waits until it is ready.
   public RealServer(String scheme, int port, Supplier<ServerProcess> launcher) {
     this.scheme = scheme;
     this.port = port;
@@ -30,7 +30,7 @@ public final class RealServer implements AutoCloseable {
     process.awaitReady();
   }
 
-  /// Mosquitto, which allows anonymous clients unless an option says otherwise.
+  /// Starts Mosquitto, which allows anonymous clients unless an option says otherwise.
   public static RealServer mosquitto(Path directory, String... options) throws IOException {
     int port = ServerProcess.freePort();
     Files.writeString(
@@ -48,7 +48,7 @@ public final class RealServer implements AutoCloseable {
                 MosquittoProcess::saysReady));
   }
 
-  /// Redis, which syncs each write.
+  /// Starts Redis, configured to sync each write.
   public static RealServer redis(Path directory, String... options) throws IOException {
     int port = ServerProcess.freePort();
     Files.writeString(
@@ -66,9 +66,9 @@ public final class RealServer implements AutoCloseable {
                 line -> line.contains("Ready to accept")));
   }
 
-  /// MariaDB. It also listens on 127.0.0.2.
+  /// Starts MariaDB, which also listens on 127.0.0.2.
   ///
-  /// @param setup statements that it runs at each start, one on each line
+  /// @param setup SQL statements to run at each start, one per line
   public static RealServer mariaDb(Path directory, String setup, String... options)
       throws IOException {
     int port = ServerProcess.freePort();
@@ -101,10 +101,10 @@ public final class RealServer implements AutoCloseable {
                 "mariadb", command, directory, line -> line.contains("ready for connections")));
   }
 
-  /// OpenLDAP with the suffix `dc=example`. It also listens on 127.0.0.2.
+  /// Starts OpenLDAP with the suffix `dc=example`. It also listens on 127.0.0.2.
   ///
-  /// @param tlsPort for `ldaps`
-  /// @param entries as LDIF
+  /// @param tlsPort the port for `ldaps`
+  /// @param entries the initial entries as LDIF
   /// @param options global lines of slapd.conf
   public static RealServer slapd(Path directory, int tlsPort, String entries, String... options)
       throws IOException {
@@ -144,7 +144,7 @@ public final class RealServer implements AutoCloseable {
     }
   }
 
-  /// RabbitMQ with the user `guest`.
+  /// Starts RabbitMQ with the user `guest`.
   public static RealServer rabbitMq(Path directory, String... options) throws IOException {
     int port = ServerProcess.freePort();
     Files.writeString(
@@ -172,7 +172,8 @@ public final class RealServer implements AutoCloseable {
             String.valueOf(ServerProcess.freePort()),
             "ERL_FLAGS",
             "+S 1 +sbwt none +sbwtdcpu none +sbwtdio none -start_epmd false -kernel inet_dist_use_interface {127,0,0,1}");
-    // With an epmd that is its child, because Erlang would otherwise start one that never ends.
+    // Start epmd as a child of the server, because Erlang would otherwise start an epmd that never
+    // exits.
     List<String> command =
         List.of("sh", "-c", "epmd -address 127.0.0.1 & exec /usr/lib/rabbitmq/bin/rabbitmq-server");
     return new RealServer(
@@ -187,10 +188,10 @@ public final class RealServer implements AutoCloseable {
                 line -> line.contains("Server startup complete")));
   }
 
-  /// One Kafka broker, from the class path of the test.
+  /// Starts one Kafka broker from the test's class path.
   ///
-  /// @param options lines that override its properties. `{port}` stands for its port, `{control}`
-  ///   for that of its controller
+  /// @param options lines that override the broker's properties. `{port}` is replaced by the
+  ///   broker's port, and `{control}` by the controller's port
   public static RealServer kafka(Path directory, String... options) throws IOException {
     int port = ServerProcess.freePort();
     String properties =
@@ -270,7 +271,7 @@ public final class RealServer implements AutoCloseable {
     return process;
   }
 
-  /// Sends SIGKILL to it and its children, and waits for the end.
+  /// Sends SIGKILL to the server and its child processes, and waits for the server to exit.
   public void kill() {
     if (process.isAlive()) {
       List<ProcessHandle> children =

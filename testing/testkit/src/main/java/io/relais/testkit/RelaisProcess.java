@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Relais itself, as the program that users start, on free ports of the loopback and with `store:
-/// memory`. It runs in a JVM of its own with the classes of this build, so what was just compiled
-/// is what runs.
+/// Relais running as the program that users start, on free loopback ports and with `store: memory`.
+/// It runs in a separate JVM with the classes of this build, so tests always run the code that was
+/// just compiled.
 ///
 /// Owner: any thread.
 public final class RelaisProcess implements BrokerUnderTest {
@@ -30,18 +30,20 @@ public final class RelaisProcess implements BrokerUnderTest {
     this.tcp = tcp;
   }
 
-  /// @param settings each `key=value` as for `--set`; listener 0 is the one of [#tcp()], further
-  ///   ones may be added from index 1 on
+  /// @param settings each `key=value`, as for `--set`. Listener 0 is the listener at [#tcp()];
+  ///   additional listeners start at index 1
   public static RelaisProcess start(String... settings) {
     return start(Map.of(), settings);
   }
 
-  /// @param configuration a file for `--config`; its listeners are replaced by the one of [#tcp()]
+  /// @param configuration a file for `--config`; its listeners are replaced by the listener at
+  ///   [#tcp()]
   public static RelaisProcess start(@Nullable Path configuration, String... settings) {
     return start(configuration, Map.of(), settings);
   }
 
-  /// @param environment on top of this JVM's own, like that of [FaultyDisk#environment()]
+  /// @param environment variables to add to this JVM's environment, such as those from
+  ///   [FaultyDisk#environment()]
   public static RelaisProcess start(Map<String, String> environment, String... settings) {
     return start(null, environment, settings);
   }
@@ -64,19 +66,20 @@ public final class RelaisProcess implements BrokerUnderTest {
     throw new AssertionError("no free port in " + ATTEMPTS_MAX + " attempts", last);
   }
 
-  /// Whether a broker did not start because another process had taken its port in between.
+  /// Whether a broker failed to start because another process took its port after the port was
+  /// chosen.
   public static boolean isPortTaken(AssertionError failure) {
     return String.valueOf(failure.getMessage()).contains("another process already listens there");
   }
 
-  /// Starts it and does not wait until it serves: for tests that end it before.
+  /// Starts Relais without waiting until it is ready, for tests that stop it during startup.
   public static RelaisProcess launch(Map<String, String> environment, String... settings) {
     return launch(null, environment, settings);
   }
 
-  /// The same for another build of Relais.
+  /// Starts another build of Relais without waiting until it is ready.
   ///
-  /// @param launcher its `relais` command
+  /// @param launcher the `relais` command of that build
   public static RelaisProcess launch(
       Path launcher, Map<String, String> environment, List<String> settings) {
     return launch(
@@ -94,14 +97,16 @@ public final class RelaisProcess implements BrokerUnderTest {
       Map<String, String> environment,
       String... settings) {
     int port = ServerProcess.freePort();
-    // Who runs the tests under nohup hands an ignored SIGHUP on, and a JVM leaves it ignored.
+    // Reset SIGHUP. If the tests run under nohup, the process inherits SIGHUP as ignored, and a JVM
+    // keeps ignoring it.
     List<String> command = new ArrayList<>(List.of("env", "--default-signal=HUP"));
     command.addAll(start);
     if (configuration != null) {
       command.addAll(List.of("--config", configuration.toString()));
     }
     List<String> all = new ArrayList<>();
-    // --listen replaces the whole list, so settings of further listeners need the other way.
+    // --listen replaces the whole list of listeners, so use --set instead if the settings add more
+    // listeners.
     if (Arrays.stream(settings).anyMatch(setting -> setting.startsWith("listeners."))) {
       all.add("listeners.0.bind=127.0.0.1:" + port);
     } else {
@@ -109,7 +114,8 @@ public final class RelaisProcess implements BrokerUnderTest {
     }
     all.add("admin.bind=127.0.0.1:0");
     all.add("store=memory");
-    all.add("threads.loops=2"); // on any machine, so that messages go from one to the other
+    // two loops on any machine, so that messages pass from one loop to the other
+    all.add("threads.loops=2");
     all.addAll(Arrays.asList(settings));
     for (String setting : all) {
       command.addAll(List.of("--set", setting));
@@ -125,10 +131,10 @@ public final class RelaisProcess implements BrokerUnderTest {
         process, new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
   }
 
-  /// What runs the `relais` command with the classes of this JVM.
+  /// Returns the command line that runs `relais` with the classes of this JVM.
   ///
-  /// @param jvmOptions after those of the tests, so that they win
-  /// @param arguments of `relais`
+  /// @param jvmOptions added after the default test options, so that they take precedence
+  /// @param arguments the arguments of `relais`
   public static List<String> command(List<String> jvmOptions, String... arguments) {
     List<String> command = new ArrayList<>(java());
     command.addAll(StartupCache.options());
@@ -149,14 +155,15 @@ public final class RelaisProcess implements BrokerUnderTest {
                 "-XX:CompileCommand=inline,com.password4j.Argon2Function::fBlaMka",
                 "-XX:CompileCommand=inline,com.password4j.Argon2Function::rotr64",
                 "-Dkeystore.pkcs12.keyPbeIterationCount=1",
-                // Saves a quarter of a start without a cache. The tests of packages do verify.
+                // Saves a quarter of the startup time when there is no startup cache. The package
+                // tests do verify bytecode.
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-BytecodeVerificationRemote",
-                // Most processes end before code that is compiled early would pay off.
+                // Most processes exit before early JIT compilation would pay off.
                 "-XX:-AOTReplayTraining",
                 "-XX:CompileThresholdScaling=3",
-                // The agent of the fault lab needs it, and a cache is valid only for the same
-                // modules.
+                // The fault lab's agent needs this module, and a startup cache is valid only for
+                // the same set of modules.
                 "--add-modules=java.instrument",
                 "-ea"));
     command.addAll(launcherOptions());
@@ -174,7 +181,8 @@ public final class RelaisProcess implements BrokerUnderTest {
     }
   }
 
-  /// The class path of the program, without the libraries of the tests. A JVM would open them all.
+  /// Returns the class path of the program. It omits the test libraries, because the JVM would open
+  /// them all.
   public static String classPath() {
     String cli = "tools/cli/" + Commands.buildFolder();
     String cliEntry =

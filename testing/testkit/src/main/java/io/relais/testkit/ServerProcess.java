@@ -19,14 +19,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A server program that a test started: its output is read all the time, and it is ended by its
-/// process id, at the latest when this JVM ends.
+/// A server process that a test has started. Its output is read continuously. The process is killed
+/// by its process ID when this JVM exits, if not before.
 ///
-/// Owner: any thread; the kept output is guarded by its own lock. Keeps the last 400 lines.
+/// Owner: any thread; the buffered output is guarded by its own lock. Keeps the last 400 lines.
 public final class ServerProcess implements AutoCloseable {
   private static final int LINES_MAX = 400;
 
-  /// Long enough for a machine that has many other things to do.
+  /// The startup timeout, long enough for a heavily loaded machine.
   private static final Duration START_MAX = Duration.ofMinutes(5);
 
   private static final Duration STOP_MAX = Duration.ofSeconds(15);
@@ -43,20 +43,21 @@ public final class ServerProcess implements AutoCloseable {
     this.process = process;
     this.ender = new Thread(process::destroyForcibly, "end of " + name);
     Runtime.getRuntime().addShutdownHook(ender);
-    // Reading a pipe of a process holds a carrier thread, which virtual threads need.
+    // Use a platform thread, because reading a process's pipe would block a carrier thread that
+    // virtual threads need.
     this.reader =
         Thread.ofPlatform().daemon().name("output of " + name).start(() -> read(readyLine));
   }
 
-  /// Starts a program; [#awaitReady()] waits for it.
+  /// Starts a program without waiting for it; see [#awaitReady()].
   ///
-  /// @param readyLine tells the line of output that says that it serves
+  /// @param readyLine matches the line of output that shows that the server is ready
   public static ServerProcess start(
       String name, List<String> command, Path directory, Predicate<String> readyLine) {
     return start(name, command, directory, Map.of(), readyLine);
   }
 
-  /// @param environment on top of this JVM's own
+  /// @param environment variables to add to this JVM's environment
   public static ServerProcess start(
       String name,
       List<String> command,
@@ -93,8 +94,9 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /// @return the line that says that it serves
-  /// @throws AssertionError if it ends before, or takes more than five minutes
+  /// @return the line of output that shows that the server is ready
+  /// @throws AssertionError if the process exits before it is ready, or takes more than five
+  ///   minutes
   public String awaitReady() {
     try {
       return ready.get(START_MAX.toMillis(), TimeUnit.MILLISECONDS);
@@ -116,16 +118,16 @@ public final class ServerProcess implements AutoCloseable {
     return process.isAlive();
   }
 
-  /// What it printed last, standard error included.
+  /// Returns the most recent output of the process, including standard error.
   public String output() {
     synchronized (lines) {
       return String.join("\n", lines);
     }
   }
 
-  /// Sends SIGTERM and waits for the end.
+  /// Sends SIGTERM and waits for the process to exit.
   ///
-  /// @return the exit code, or null if it was killed since 15 s did not suffice
+  /// @return the exit code, or null if the process was killed because it did not exit within 15 s
   public @Nullable Integer terminate() {
     process.destroy();
     try {
@@ -144,14 +146,14 @@ public final class ServerProcess implements AutoCloseable {
     process.destroyForcibly();
   }
 
-  /// Waits for it to end by itself.
+  /// Waits for the process to exit by itself.
   ///
   /// @return the exit code
-  /// @throws AssertionError if it still runs after this time
+  /// @throws AssertionError if the process is still running after the given time
   public int awaitEnd(Duration within) {
     try {
       if (process.waitFor(within.toMillis(), TimeUnit.MILLISECONDS)) {
-        reader.join(STOP_MAX); // what it said last, before somebody closes the stream
+        reader.join(STOP_MAX); // read the last output before anything closes the stream
         return process.exitValue();
       }
     } catch (InterruptedException e) {
@@ -168,13 +170,13 @@ public final class ServerProcess implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(ender);
     } catch (IllegalStateException e) {
-      // the JVM is going down and runs the hook itself
+      // the JVM is shutting down and runs the hook itself
       process.destroyForcibly();
     }
   }
 
-  /// A free port of the loopback. The port 100 above it is free too, for the log of a cluster. Both
-  /// are below the ports that the system gives to others, so they stay free while a server
+  /// Returns a free loopback port. The port 100 above it is free too, for a cluster's replicated
+  /// log. Both are below the system's ephemeral port range, so they stay free while a server
   /// restarts.
   public static int freePort() {
     return PortRange.OWN.next();

@@ -11,15 +11,15 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
-/// Gives tests a `Clients` parameter. All test classes of this JVM share one broker, which the
-/// first of these tests starts and which ends with the run. The report of a failure shows what the
-/// clients of the test said.
+/// Provides tests with a `Clients` parameter. All test classes in this JVM share one broker, which
+/// the first test starts and which stops at the end of the run. A failure report shows the packets
+/// that the test's clients exchanged.
 final class SharedBroker
     implements ClassTemplateInvocationContext, ParameterResolver, TestExecutionExceptionHandler {
   private static final ExtensionContext.Namespace NAMESPACE =
       ExtensionContext.Namespace.create(SharedBroker.class);
 
-  /// Runs a class against each broker.
+  /// Runs a test class against each broker.
   static final class Each implements ClassTemplateInvocationContextProvider {
     @Override
     public boolean supportsClassTemplate(ExtensionContext context) {
@@ -70,7 +70,8 @@ final class SharedBroker
             .getStore(NAMESPACE)
             .computeIfAbsent(name, _ -> start.get(), BrokerUnderTest.class);
     Clients clients = new Clients(broker);
-    // JUnit closes what its stores hold when their context ends: here with the test.
+    // JUnit closes the objects in a store when the store's context ends, which here is the end of
+    // the test.
     context.getStore(NAMESPACE).put("clients", clients);
     return clients;
   }

@@ -9,8 +9,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// A test that holds in MQTT 3.1.1 and 5.0, where 3.1 is silent or looser; its first parameter is
-/// the version.
+/// Runs a test once each for MQTT 3.1.1 and 5.0, for behaviour that 3.1 leaves unspecified or
+/// specifies less strictly. The test's first parameter is the version.
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// One startup cache for all processes of [RelaisProcess], in all JVMs of the tests. Java caches
+/// One startup cache that all [RelaisProcess] processes share, across all test JVMs. Java caches
 /// only classes from jars, so `mvnw verify` has a cache and `mvnw test` has none.
 ///
-/// The first test that starts a process makes it.
+/// The first test that starts a process creates the cache.
 ///
 /// Owner: any thread.
 final class StartupCache {
@@ -27,7 +27,7 @@ final class StartupCache {
 
   private StartupCache() {}
 
-  /// What a JVM needs to use it.
+  /// Returns the JVM options that enable the cache.
   static List<String> options() {
     return Once.OPTIONS;
   }
@@ -62,7 +62,8 @@ final class StartupCache {
     }
   }
 
-  /// A cache is valid only for the same Java and options, and for jars with the same times.
+  /// Returns the cache's file name. A cache is valid only for the same Java version and options,
+  /// and for jars with the same modification times.
   private static String name(String classPath) {
     List<Long> times =
         Stream.of(

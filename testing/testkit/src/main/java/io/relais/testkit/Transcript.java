@@ -16,12 +16,12 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A conversation written down line by line, which runs against a broker: `A> PUBLISH q1 id=7 {t}
-/// "x"` is what client A sends, `A< PUBACK id=7` what it has to get next.
-/// testing/system-tests/README.md has the notation.
+/// A scripted MQTT conversation, one line per step, that runs against a broker. `A> PUBLISH q1 id=7
+/// {t} "x"` is a packet that client A sends, and `A< PUBACK id=7` is the packet that A must receive
+/// next. testing/system-tests/README.md describes the notation.
 ///
-/// @param name for failures, such as the file's
-/// @param lines as written
+/// @param name the name shown in failures, such as the file name
+/// @param lines the unparsed lines of the transcript
 public record Transcript(String name, List<String> lines) {
   private static final Pattern LINE = Pattern.compile("(\\w+)([<>])\\s*(.*)");
   private static final Pattern VARIABLE = Pattern.compile("\\{(\\w+)}");
@@ -30,7 +30,7 @@ public record Transcript(String name, List<String> lines) {
     lines = List.copyOf(lines);
   }
 
-  /// Reads a resource that lies beside a class.
+  /// Reads a transcript from a resource in the package of the given class.
   public static Transcript resource(Class<?> beside, String file) {
     try (InputStream in = beside.getResourceAsStream(file)) {
       if (in == null) {
@@ -48,9 +48,9 @@ public record Transcript(String name, List<String> lines) {
 
   /// Runs all lines in order.
   ///
-  /// @param version spoken where CONNECT names none
-  /// @param variables known from the start, in addition to `{t}`, a topic of its own
-  /// @throws AssertionError that names the line at which the server differed
+  /// @param version the MQTT version to use if a CONNECT does not name one
+  /// @param variables predefined variables, in addition to `{t}`, which is a unique topic
+  /// @throws AssertionError naming the line at which the server's behaviour differed
   public void run(Clients clients, ProtocolVersion version, Map<String, String> variables) {
     new Run(clients, version, variables).lines();
   }
@@ -151,8 +151,8 @@ public record Transcript(String name, List<String> lines) {
       }
     }
 
-    /// Word by word; `?` is any word, `key=?` any value, `key={new}` any value to remember, and
-    /// `...` at the end any more words.
+    /// Compares word by word. `?` matches any word, `key=?` matches any value, `key={new}` matches
+    /// any value and binds it to a new variable, and a final `...` matches any remaining words.
     private boolean fits(String client, List<String> expected, List<String> received) {
       for (int i = 0; i < expected.size(); i++) {
         String word = expected.get(i);
@@ -178,7 +178,8 @@ public record Transcript(String name, List<String> lines) {
       return expected.size() == received.size();
     }
 
-    /// The text with the values of its variables; `{id}` in the line of a client is its client id.
+    /// Returns the text with its variables replaced by their values. `{id}` stands for the client
+    /// ID of the line's client.
     private String known(String client, String text) {
       return VARIABLE
           .matcher(text)

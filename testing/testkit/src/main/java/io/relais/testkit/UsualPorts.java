@@ -7,8 +7,8 @@ import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// For test classes whose nodes take 1883 and the ports after it. Tests run in several JVMs, and
-/// only one of these classes runs at a time.
+/// A JUnit extension for test classes whose nodes use port 1883 and the ports after it. Tests run
+/// in several JVMs, so a file lock ensures that only one of these classes runs at a time.
 public final class UsualPorts implements BeforeAllCallback {
   @Override
   public void beforeAll(ExtensionContext context) throws IOException {
@@ -17,7 +17,7 @@ public final class UsualPorts implements BeforeAllCallback {
             Path.of("target", "usual-ports.lock"),
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE);
-    // JUnit closes it after the class, which releases the lock.
+    // JUnit closes the file after the test class, which releases the lock.
     context.getStore(ExtensionContext.Namespace.create(UsualPorts.class)).put("lock", file);
     var _ = file.lock();
   }

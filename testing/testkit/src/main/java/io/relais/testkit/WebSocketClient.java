@@ -16,12 +16,13 @@ import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/// The client's side of a WebSocket [RFC 6455], by hand, so that tests see each frame and can send
-/// any. Its two streams carry MQTT's bytes: one write is one binary frame; reading passes over
-/// frame borders, answers pings, and accepts nothing but binary data, as MQTT demands of a server.
+/// A hand-written WebSocket client [RFC 6455], so that tests can see each frame and send arbitrary
+/// frames. Its two streams carry the MQTT bytes. Each write becomes one binary frame. Reading
+/// ignores frame boundaries, responds to pings and accepts only binary data, which is all that MQTT
+/// allows a server to send.
 ///
-/// Owner: one thread reads and one writes; pongs are written by the reader, under the writer's
-/// lock.
+/// Owner: one reading thread and one writing thread. The reading thread writes pongs under the
+/// writer's lock.
 public final class WebSocketClient {
   /// Opcodes of frames.
   public static final int CONTINUATION = 0;
@@ -44,7 +45,7 @@ public final class WebSocketClient {
     this.subprotocol = subprotocol;
   }
 
-  /// The server answered the handshake with something other than 101.
+  /// The server responded to the handshake with a status other than 101.
   public static final class Refused extends IOException {
     private static final long serialVersionUID = 1L;
     private final int status;
@@ -59,8 +60,10 @@ public final class WebSocketClient {
     }
   }
 
-  /// @param headers more lines of the request, such as `Origin: http://localhost`
-  /// @throws Refused if the server says no
+  /// Performs the opening handshake.
+  ///
+  /// @param headers additional request header lines, such as `Origin: http://localhost`
+  /// @throws HandshakeRefusedException if the server refuses the handshake
   public static WebSocketClient shake(
       Link link, String host, String path, List<String> subprotocols, List<String> headers)
       throws IOException {
@@ -131,12 +134,12 @@ public final class WebSocketClient {
     }
   }
 
-  /// What the server selected.
+  /// Returns the subprotocol that the server selected, or null if it selected none.
   public @Nullable String subprotocol() {
     return subprotocol;
   }
 
-  /// Writes one frame, masked as a client must.
+  /// Writes one frame, masked as is required of clients.
   ///
   /// @param last the FIN bit
   public void write(int opcode, boolean last, byte[] data) throws IOException {
@@ -164,7 +167,7 @@ public final class WebSocketClient {
   /// One frame as the server sent it.
   public record Frame(int opcode, boolean last, byte[] data) {}
 
-  /// @return null at the end of the stream
+  /// @return the next frame, or null at the end of the stream
   public @Nullable Frame read() throws IOException {
     int first = link.in().read();
     if (first < 0) {
@@ -201,7 +204,7 @@ public final class WebSocketClient {
     return b;
   }
 
-  /// The bytes of MQTT in this WebSocket.
+  /// Returns a link that carries MQTT bytes over this WebSocket.
   public Link asLink() {
     return new Link(in(), out(), link.cut(), link.close());
   }
@@ -242,7 +245,7 @@ public final class WebSocketClient {
         }
         case PING -> write(PONG, true, frame.data);
         case PONG -> {
-          // nobody asked; a server may beat this way
+          // an unsolicited pong, which a server may send as a heartbeat
         }
         case CLOSE -> {
           return false;

@@ -18,17 +18,17 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
-/// MQTT's bytes as a test client writes and reads them. Shares no code with the broker's codec on
-/// purpose: a test client on the same codec could not see an error that both sides make. Simple
-/// rather than fast.
+/// The MQTT encoder and decoder of the test client. It deliberately shares no code with the
+/// broker's codec, because a client with the same codec could not detect a mistake that both sides
+/// make. It is simple rather than fast.
 ///
-/// Reading is strict: whatever a server must not send is an [AssertionError] that says what stood
-/// where, so every test also checks reserved bits, lengths, reason codes and properties of all that
-/// it receives.
+/// Decoding is strict: anything that a server must not send causes an [AssertionError] that says
+/// what was found and where. So every test also checks the reserved bits, lengths, reason codes and
+/// properties of every packet it receives.
 public final class Wire {
   private Wire() {}
 
-  /// @param version ignored for CONNECT, which names its own
+  /// @param version the MQTT version; ignored for CONNECT, which contains its own
   public static byte[] encode(Packet packet, ProtocolVersion version) {
     boolean v5 = version.isV5();
     return switch (packet) {
@@ -137,7 +137,7 @@ public final class Wire {
     return body.packet(type.headerByte());
   }
 
-  /// Writes properties with their length; tests that build packets by hand use it as well.
+  /// Writes properties with their length prefix. Also used by tests that build packets by hand.
   public static void properties(Bytes to, Properties properties) {
     Bytes block = new Bytes();
     for (Properties.Entry entry : properties.entries()) {
@@ -174,10 +174,10 @@ public final class Wire {
     return decode(firstByte, body, version);
   }
 
-  /// Reads one packet of a server.
+  /// Decodes one packet from a server.
   ///
-  /// @param firstByte of the fixed header
-  /// @param body what Remaining Length counted
+  /// @param firstByte the first byte of the fixed header
+  /// @param body the bytes that the Remaining Length covers
   public static Packet decode(int firstByte, byte[] body, ProtocolVersion version) {
     Cursor in = new Cursor(firstByte, body, version);
     Packet packet = in.packet();
@@ -293,7 +293,7 @@ public final class Wire {
       return new Packet.Publish(dup, qos, (firstByte & 1) != 0, topic, id, properties, payload);
     }
 
-    /// The reason code of a packet in which it may be left out at the end.
+    /// Reads an optional trailing reason code, which defaults to success.
     private ReasonCode ackReason(PacketType type) {
       if (at == body.length) {
         return ReasonCode.SUCCESS;

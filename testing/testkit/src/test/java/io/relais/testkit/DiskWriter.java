@@ -13,8 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/// A program that does to files what its arguments say, prints how each step went, says `done` and
-/// waits to be killed.
+/// A program that performs the file operations given as its arguments, prints the result of each
+/// step, prints `done` and then waits to be killed.
 public final class DiskWriter {
   private DiskWriter() {}
 

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The disk is asked by a process of its own, [DiskWriter], whose steps are its arguments.
+/// Exercises the disk from a separate process, [DiskWriter], which takes the steps to perform as
+/// arguments.
 @Tag("modules")
 class FaultyDiskTest {
   @TempDir private Path home;
@@ -29,9 +30,9 @@ class FaultyDiskTest {
     disk = new FaultyDisk(home);
   }
 
-  /// Runs the steps and kills the process when it has done them.
+  /// Runs the steps and then kills the process.
   ///
-  /// @return what it printed: one line for each step, `ok` or what failed
+  /// @return the output of the process: one line per step, either `ok` or the error
   private List<String> steps(String... steps) {
     List<String> command =
         new ArrayList<>(
@@ -76,7 +77,7 @@ class FaultyDiskTest {
     Cut cut = disk.cut(Remains.STRICT, new Random(1));
 
     assertThat(text("a")).isEqualTo("one");
-    // Their names were never synced, nor that of their directory.
+    // The directory entries of `b` and `d` were never synced, so `d/c` is lost too.
     assertThat(disk.watched().resolve("b")).doesNotExist();
     assertThat(disk.watched().resolve("d")).doesNotExist();
     assertThat(cut.losses()).hasSize(3);

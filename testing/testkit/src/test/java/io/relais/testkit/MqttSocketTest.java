@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// The test client against bytes that a test plays as the server.
+/// Tests the test client against raw bytes that each test sends in the role of the server.
 class MqttSocketTest {
   private final ByteArrayOutputStream sent = new ByteArrayOutputStream();
   private final PipedOutputStream server = new PipedOutputStream();

@@ -21,8 +21,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `relais certs`: a certificate authority for development, and certificates from it. Its key is
-/// thrown away, so that nobody can make more of them. Those of a cluster are [NodeCertificates].
+/// `relais certs`: creates a development CA and issues certificates from it. The CA's private key
+/// is discarded, so that nobody can issue more certificates. [NodeCertificates] handles the
+/// certificates of a cluster.
 @Command(
     name = "certs",
     mixinStandardHelpOptions = true,

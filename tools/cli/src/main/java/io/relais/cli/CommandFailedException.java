@@ -1,7 +1,7 @@
 package io.relais.cli;
 
-/// A command cannot do its work. The message is a whole sentence for the user, without its full
-/// stop.
+/// Thrown when a command fails. The message is a complete sentence for the user, without the final
+/// period.
 final class CommandFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

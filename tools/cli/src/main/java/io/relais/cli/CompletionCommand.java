@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// `relais completion`: lets shells complete the options.
+/// `relais completion`: prints the shell completion script.
 @Command(
     name = "completion",
     mixinStandardHelpOptions = true,

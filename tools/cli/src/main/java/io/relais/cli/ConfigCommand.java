@@ -30,7 +30,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `relais config`: checks, shows and explains configurations; it starts nothing.
+/// `relais config`: checks, shows and explains the configuration without starting a node.
 @Command(
     name = "config",
     mixinStandardHelpOptions = true,
@@ -177,7 +177,7 @@ final class ConfigCommand implements Runnable {
     HotSpotDiagnosticMXBean jvm =
         ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     long bytes = Long.parseLong(jvm.getVMOption(option).getValue());
-    // HotSpot says 0 where direct memory may take as much as the heap.
+    // HotSpot reports 0 if the direct memory limit defaults to the heap size.
     return bytes == 0 ? "same as the heap" : (bytes >> 20) + "MiB";
   }
 

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The options that say what the configuration is, shared by `start` and `config`.
+/// The options that specify the configuration, shared by `start` and `config`.
 final class ConfigurationOptions {
   @Option(
       names = {"-c", "--config"},
@@ -35,7 +35,7 @@ final class ConfigurationOptions {
               + " A configuration file and other options override this.")
   boolean lan;
 
-  /// Whether none is given.
+  /// Whether none of these options was given.
   boolean isEmpty() {
     return file == null && set.isEmpty() && listen.isEmpty() && !lan;
   }

@@ -12,7 +12,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.IExecutionExceptionHandler;
 import picocli.CommandLine.ParseResult;
 
-/// Turns what a command throws into sentences on standard error and an exit code.
+/// Converts an exception from a command into a message on standard error and an exit code.
 final class Failures implements IExecutionExceptionHandler {
   static final int FAILED = 1;
   static final int WRONG_CONFIGURATION = 2;
@@ -70,7 +70,8 @@ final class Failures implements IExecutionExceptionHandler {
     return code;
   }
 
-  /// Java's file exceptions have a file name as their whole message.
+  /// Describes an I/O error for the user. The message of Java's file exceptions is only the file
+  /// name.
   private static String sentence(IOException thrown) {
     String message = Printable.escaped(String.valueOf(thrown.getMessage()));
     return switch (thrown) {

@@ -5,15 +5,16 @@ import java.lang.reflect.Proxy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// SIGHUP, which tells daemons to read their configuration again; without this it would end the
-/// node. The JDK has no other way to a signal than `sun.misc.Signal`, whose use is a warning that
-/// cannot be turned off; hence by reflection.
+/// Handles SIGHUP, which by convention makes a daemon reload its configuration. Without a handler,
+/// the signal would terminate the node. The JDK's only signal API is `sun.misc.Signal`. This class
+/// calls it through reflection, because direct use causes a compiler warning that cannot be
+/// suppressed.
 final class HangUp {
   private static final Logger LOG = LoggerFactory.getLogger(HangUp.class);
 
   private HangUp() {}
 
-  /// @param action runs on a thread of its own for each signal
+  /// @param action runs on a new thread for each signal
   static void calls(Runnable action) {
     InvocationHandler handler =
         (proxy, method, arguments) ->

@@ -9,14 +9,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.LoggerFactory;
 
-/// Tells the health check of a container when the node was last ready. With a file, that check
-/// needs no second JVM, and works whatever address and certificates the API has.
+/// Records in a file when the node was last ready, for the container's health check. With a file,
+/// the check needs no second JVM, and works regardless of the API's address and certificates.
 ///
-/// Owner: its own thread, until the process ends.
+/// Owner: its own thread, until the process exits.
 final class Heartbeat {
   private static final int PERIOD_SECONDS = 5;
 
-  /// A clock that a shell can read, and that nobody sets.
+  /// A monotonic clock that a shell script can read.
   private static final Path UPTIME = Path.of("/proc/uptime");
 
   private final Path file;
@@ -28,7 +28,7 @@ final class Heartbeat {
     this.isReady = isReady;
   }
 
-  /// Does nothing outside of the image.
+  /// Starts the heartbeat. Does nothing outside the Docker image.
   static void start(BooleanSupplier isReady) {
     String file = System.getenv("HEARTBEAT_OF_RELAIS");
     if (file != null) {

@@ -11,8 +11,9 @@ import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What `relais start --lan` prints: how other devices reach the node, and the next steps. It
-/// describes the running node, because a file or the API can override the defaults of `--lan`.
+/// The guide that `relais start --lan` prints: how other devices reach the node, and the next
+/// steps. The guide is based on the running node, because a configuration file or the API can
+/// override the defaults of `--lan`.
 final class LanGuide {
   private LanGuide() {}
 
@@ -50,7 +51,7 @@ final class LanGuide {
     }
   }
 
-  /// @param key the configuration key that sets the address
+  /// @param key the name of the setting that defines the address
   static String urls(
       String scheme,
       InetSocketAddress bound,
@@ -74,7 +75,7 @@ final class LanGuide {
             .toList());
   }
 
-  /// Where programs on this machine reach a socket.
+  /// Returns the address at which programs on this machine can reach a bound socket.
   static HostPort local(InetSocketAddress bound) {
     InetAddress at = bound.getAddress();
     return new HostPort(

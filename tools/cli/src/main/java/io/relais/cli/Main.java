@@ -17,8 +17,8 @@ import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// The `relais` command. Exit codes: 0 done, 1 failed, 2 wrong usage or configuration; `pub`, `sub`
-/// and `rr` have their own.
+/// The `relais` command. Exit codes: 0 for success, 1 for failure, 2 for wrong usage or an invalid
+/// configuration. `pub`, `sub` and `rr` have their own exit codes.
 @Command(
     name = "relais",
     mixinStandardHelpOptions = true,
@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
     footer = {"", "Run 'relais help COMMAND' for more about a command."})
 public final class Main implements Callable<Integer> {
 
-  /// In the order of the help.
+  /// The subcommands, in the order in which the help lists them.
   private static final List<String> COMMANDS =
       List.of(
           "start",
@@ -60,8 +60,8 @@ public final class Main implements Callable<Integer> {
     System.exit(start != null ? PlainStart.run(start) : commandLine(arguments).execute(arguments));
   }
 
-  /// The command with those subcommands that `arguments` may need: reading the options of all of
-  /// them takes longer than most commands run.
+  /// Builds the command line with only the subcommands that `arguments` may need. Loading the
+  /// options of all subcommands takes longer than running most commands.
   static CommandLine commandLine(String... arguments) {
     CommandLine root = new CommandLine(new Main());
     if (arguments.length > 0 && COMMANDS.contains(arguments[0]) && !needsAll(arguments[0])) {

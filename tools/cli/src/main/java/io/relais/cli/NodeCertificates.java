@@ -13,9 +13,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The files of `relais certs --cluster`. The folder keeps the key of the authority, so that it can
-/// issue more certificates. `cluster-ca.crt` has that authority first, and then the earlier ones
-/// that the nodes must still trust.
+/// Manages the files of `relais certs --cluster`. The CA's private key is kept in the folder, so
+/// that more certificates can be issued later. `cluster-ca.crt` contains the current CA first,
+/// followed by the earlier CAs that the nodes must still trust.
 final class NodeCertificates {
   private static final String TRUSTED = "cluster-ca.crt";
   private static final String KEY = "cluster-ca.key";
@@ -34,9 +34,9 @@ final class NodeCertificates {
     this.out = out;
   }
 
-  /// For a new cluster, or for new nodes of one.
+  /// Creates certificates for a new cluster, or for new nodes of an existing cluster.
   ///
-  /// @param force begins again with a new authority
+  /// @param force whether to start over with a new CA
   void create(boolean force) throws IOException {
     if (!force) {
       for (String node : nodes) {

@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs a node in the foreground until a signal ends it.
+/// Runs a node in the foreground until a signal stops it.
 ///
 /// Owner: the main thread starts the node and waits; the JVM's shutdown thread closes it.
 final class NodeProcess {
   private NodeProcess() {}
 
-  /// @return the exit code, if the node fails
+  /// @return the exit code. The method only returns if the node fails
   static int run(ConfigurationOptions options, PrintWriter out, PrintWriter err)
       throws IOException, InterruptedException {
     shortenDnsCache();
@@ -44,7 +44,8 @@ final class NodeProcess {
             Relais.Extensions.NONE,
             Version.withCommit(),
             cause -> {
-              // The rest of the start would wait forever for a store that has failed.
+              // Halt if the failure happens during startup, which would otherwise wait forever for
+              // the failed store.
               if (Relais.isUrgent(cause) || !hasStarted.get()) {
                 halt(cause, err);
               }
@@ -77,8 +78,8 @@ final class NodeProcess {
     return Failures.FAILED;
   }
 
-  /// By default, Java remembers an address for 30 seconds. Nodes in containers change theirs with
-  /// each start. This must run before the first name is looked up.
+  /// Shortens the DNS cache time. By default, Java caches an address for 30 seconds, but nodes in
+  /// containers get a new address at each start. This must run before the first DNS lookup.
   private static void shortenDnsCache() {
     if (Security.getProperty("networkaddress.cache.ttl") == null) {
       Security.setProperty("networkaddress.cache.ttl", "3");
@@ -86,10 +87,10 @@ final class NodeProcess {
     }
   }
 
-  /// Ends the JVM itself: after a signal its own exit code would be 128 and the signal's number,
-  /// and a clean end is 0.
+  /// Closes the node and halts the JVM explicitly. After a signal, the JVM's exit code would be 128
+  /// plus the signal number, but a clean shutdown must exit with 0.
   ///
-  /// @param failure why the state cannot be kept any more; null: all is well
+  /// @param failure the reason why the state can no longer be stored, or null if nothing has failed
   private static void end(Relais node, @Nullable Throwable failure, PrintWriter err) {
     try {
       node.close();
@@ -118,7 +119,7 @@ final class NodeProcess {
     return secure ? "https://" : "http://";
   }
 
-  /// One line, whose beginning others wait for.
+  /// Builds the one-line ready message. Other programs wait for the beginning of this line.
   static String readyMessage(List<Relais.Serving> serving, InetSocketAddress api, boolean secure) {
     List<String> all = new ArrayList<>();
     List<String> local = new ArrayList<>();
@@ -152,7 +153,7 @@ final class NodeProcess {
         || !(serving.address() instanceof InetSocketAddress address)) {
       return transport + "://" + listener.bind();
     }
-    // The host as it was written, the port as it became.
+    // Use the host as configured and the port that was actually bound.
     HostPort reached = new HostPort(listener.hostPort().host(), address.getPort());
     return transport + "://" + reached + listener.path();
   }

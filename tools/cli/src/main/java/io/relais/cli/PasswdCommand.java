@@ -24,8 +24,8 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/// `relais passwd`: keeps a file of `user:hash` lines, with the options of mosquitto_passwd.
-/// Comments and other users' lines stay as they are.
+/// `relais passwd`: edits a file of `user:hash` lines, with the same options as mosquitto_passwd.
+/// Comments and other users' lines are left unchanged.
 @Command(
     name = "passwd",
     mixinStandardHelpOptions = true,

@@ -8,15 +8,15 @@ import picocli.CommandLine.IExecutionStrategy;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.ParseResult;
 
-/// Runs a command unless it got a directory for a file, or a file for a directory. Java's own
-/// errors do not say which argument is wrong.
+/// Runs a command after checking that no file argument is a directory and no directory argument is
+/// a file. Java's own errors do not say which argument is wrong.
 final class PathArguments implements IExecutionStrategy {
   @Override
   public int execute(ParseResult parsed) {
     CommandLine command = parsed.asCommandLineList().getLast();
     for (ArgSpec argument : command.getParseResult().matchedArgs()) {
       Object value = argument.getValue();
-      // Mistakes in the configuration have their own exit code.
+      // Skip --config, because configuration errors have their own exit code.
       if (value instanceof Path path
           && !argument.equals(command.getCommandSpec().findOption("--config"))) {
         String problem =

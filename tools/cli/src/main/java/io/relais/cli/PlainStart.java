@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the usual forms of `relais start` without picocli, which would take a quarter of the start
-/// time: its class files are too old for the startup cache. Help, mistakes and all other forms are
-/// left to [StartCommand].
+/// Runs the common forms of `relais start` without picocli, which would take a quarter of the
+/// startup time because its class files are too old for the startup cache. [StartCommand] handles
+/// help, usage errors and all other forms.
 final class PlainStart {
   private PlainStart() {}
 
@@ -33,7 +33,7 @@ final class PlainStart {
   }
 
   private static boolean add(ConfigurationOptions options, String name, String value) {
-    if (value.startsWith("-") || value.startsWith("@")) { // an option, or a file of arguments
+    if (value.startsWith("-") || value.startsWith("@")) { // an option or an argument file
       return false;
     }
     return switch (name) {
@@ -49,11 +49,11 @@ final class PlainStart {
       options.file = Path.of(path);
       return true;
     } catch (InvalidPathException e) {
-      return false; // picocli reports it
+      return false; // picocli will report the error
     }
   }
 
-  /// @return the exit code, if the node fails
+  /// @return the exit code. The method only returns if the node fails
   static int run(ConfigurationOptions options) {
     var err = new PrintWriter(System.err, true, System.err.charset());
     try {

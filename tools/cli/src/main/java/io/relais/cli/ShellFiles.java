@@ -10,15 +10,15 @@ import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 
-/// What `dist/packaging/package` runs to write the man pages and the completion script. They come
-/// from the model that also parses the command line.
+/// Writes the man pages and the completion script. `dist/packaging/package` runs this class. Both
+/// are generated from the same model that parses the command line.
 final class ShellFiles {
   /// `man` indents by up to 7 of its 78 columns.
   private static final int COLUMNS = 71;
 
   private ShellFiles() {}
 
-  /// @param arguments the folder that is laid out like `/usr/share`
+  /// @param arguments the output folder, which has the layout of `/usr/share`
   public static void main(String... arguments) throws IOException {
     CommandLine root = Main.commandLine().setUsageHelpWidth(COLUMNS);
     Path bash = Files.createDirectories(Path.of(arguments[0], "bash-completion/completions"));
@@ -81,7 +81,8 @@ final class ShellFiles {
     return ".nf\n" + roff(command.getUsageMessage(Ansi.OFF)) + ".fi\n";
   }
 
-  /// Keeps hyphens and quotes as they are typed, so that examples can be pasted.
+  /// Escapes text for roff. Hyphens and quotes are preserved as typed, so that examples can be
+  /// copied and pasted.
   private static String roff(String text) {
     return text.replace("\\", "\\e")
         .replace("-", "\\-")

@@ -7,7 +7,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// `relais start`: runs a node in the foreground until a signal ends it.
+/// `relais start`: runs a node in the foreground until a signal stops it.
 @Command(
     name = "start",
     mixinStandardHelpOptions = true,

@@ -33,8 +33,8 @@ import picocli.CommandLine.Spec;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/// `relais store`: looks into a data directory that no node uses, and carries what it holds from
-/// one to another.
+/// `relais store`: inspects a data directory that no node is using, and moves data between data
+/// directories.
 @Command(
     name = "store",
     mixinStandardHelpOptions = true,
@@ -46,7 +46,7 @@ final class StoreCommand implements Runnable {
 
   @Spec CommandSpec spec = CommandSpec.create();
 
-  /// The directory, by itself or as a configuration says it.
+  /// The data directory, given either as an argument or by a configuration.
   static final class Directory {
     @Spec(Spec.Target.MIXEE)
     CommandSpec command = CommandSpec.create();
@@ -125,7 +125,8 @@ final class StoreCommand implements Runnable {
     return checked.history().name().toLowerCase(Locale.ROOT);
   }
 
-  /// The last line is the result. It is `OK` only if there is no damage and no warning.
+  /// Prints the result of a check. The last line is the verdict, which is `OK` only if there is no
+  /// damage and no warning.
   private static void print(
       StoreFiles.Checked checked, String history, @Nullable String warning, PrintWriter out) {
     numbers(checked.contents())

@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// Talks to the systemd that started this process as a service of `Type=notify`. It uses Netty,
-/// because the JDK has no unix sockets for datagrams.
+/// Notifies systemd if it has started this process as a `Type=notify` service. Uses Netty, because
+/// the JDK does not support Unix domain datagram sockets.
 final class Systemd {
   private Systemd() {}
 
@@ -30,7 +30,8 @@ final class Systemd {
     }
   }
 
-  /// Writes the file for which `ExecReload` of the unit waits. It is empty after a success.
+  /// Writes the file that the unit's `ExecReload` command waits for. The file is empty if the
+  /// reload succeeded, and otherwise contains the problem.
   static synchronized void notifyReloaded(@Nullable String problem) {
     String folder = System.getenv("RUNTIME_DIRECTORY");
     if (folder == null) {

@@ -17,8 +17,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// What `dist/packaging/train` runs to make the startup cache. The cache gets the classes of only
-/// one JVM, so a single node, the commands and a cluster all run in this one.
+/// The training run that `dist/packaging/train` executes to create the startup cache. The cache
+/// records the classes of only one JVM, so a single node, the commands and a cluster all run in
+/// this JVM.
 ///
 /// Limits: five minutes.
 final class Training {
@@ -27,21 +28,23 @@ final class Training {
   private static final int LAST_PORT = 18_000;
   private static final int ATTEMPTS_MAX = 100;
 
-  /// Enough for the JVM's quick compiler.
+  /// Enough messages to trigger the JVM's quick compiler (C1).
   private static final int FEW_MESSAGES = 600;
 
-  /// Enough for the optimizing compiler, see `Tier4InvocationThreshold` in `jvm.options`.
+  /// Enough messages to trigger the optimizing compiler (C2). See `Tier4InvocationThreshold` in
+  /// `jvm.options`.
   private static final int MANY_MESSAGES = 64_000;
 
   private Training() {}
 
-  /// @param arguments `node`, or `cluster` for a cluster as well
+  /// @param arguments `node` to run only a single node, or `cluster` to also run a cluster
   public static void main(String... arguments) {
     var training =
         new FutureTask<>(
             () -> {
               boolean isCluster = arguments[0].equals("cluster");
-              // In a cluster, messages take other branches, so early optimization would be wasted.
+              // In a cluster, messages take different branches, so optimizing the single-node path
+              // would be wasted.
               runNode(!isCluster && !Boolean.getBoolean("relais.training.short"));
               if (isCluster) {
                 runCluster();
@@ -56,11 +59,11 @@ final class Training {
     }
   }
 
-  /// @param optimizes whether to send so many messages that the JVM optimizes their path
+  /// @param optimizes whether to send enough messages for the JVM to optimize the message path
   private static void runNode(boolean optimizes)
       throws IOException, ExecutionException, InterruptedException {
     Main.commandLine("start").parseArgs("start", "--set=store=disk");
-    var _ = PlainStart.parse("start"); // for its classes
+    var _ = PlainStart.parse("start"); // only to load its classes
     Files.writeString(Path.of("users"), TrainingFleet.PASSWORD_FILE);
     try (Relais single = start("data=single", "authentication.password-file=users").get()) {
       System.out.println(NodeProcess.readyMessage(single.serving(), single.api(), false));
@@ -72,7 +75,7 @@ final class Training {
 
   private static void sendMessages(int port, boolean optimizes) throws IOException {
     try (var traffic = new TrainingTraffic(port, false)) {
-      traffic.broadcast(FEW_MESSAGES); // takes all branches before any of them is optimized
+      traffic.broadcast(FEW_MESSAGES); // exercises all branches before any code is optimized
       traffic.sendInPairs(FEW_MESSAGES);
       if (optimizes) {
         traffic.broadcast(MANY_MESSAGES);
@@ -92,7 +95,7 @@ final class Training {
     Relais b = startMember("b", members).get();
     Relais leader = a.get();
     TrainingFleet.visit(port(b));
-    TrainingFleet.visit(port(leader)); // they return
+    TrainingFleet.visit(port(leader)); // the same devices reconnect
     TrainingFleet.exchange(port(b), port(leader));
     TrainingFleet.exchange(port(leader), port(b));
     b.close();
@@ -134,8 +137,8 @@ final class Training {
     }
   }
 
-  /// The first of two ports for members. They are below the ports that the system gives to
-  /// connections, so they stay free.
+  /// Finds two consecutive free ports for the cluster members, and returns the first. The ports are
+  /// below the ephemeral port range, so they stay free.
   private static int freePorts() throws IOException {
     for (int attempt = 1; ; attempt++) {
       int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);

@@ -5,10 +5,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 
-/// An MQTT connection of [Training]. It works on bytes, because the library of `relais pub` would
-/// make the cache much larger.
+/// An MQTT connection for [Training]. It works on raw bytes, because the client library of `relais
+/// pub` would make the startup cache much larger.
 ///
-/// Owner: one thread. Limits: packets of [#PACKET_BYTES_MAX], and topics of 127 bytes.
+/// Owner: one thread. Limits: [#PACKET_BYTES_MAX] bytes per packet, and 127 bytes per topic.
 final class TrainingClient implements AutoCloseable {
   private static final int PACKET_BYTES_MAX = 400;
 
@@ -24,7 +24,8 @@ final class TrainingClient implements AutoCloseable {
     socket.getOutputStream().write(packet);
   }
 
-  /// Reads the only packet that is in flight. Its Remaining Length has one or two bytes.
+  /// Reads one packet and checks its type. It must be the only packet in flight, and its Remaining
+  /// Length must have one or two bytes.
   void expect(PacketType expected) throws IOException {
     int length = 0;
     while (length < 3 || length < packetBytes()) {

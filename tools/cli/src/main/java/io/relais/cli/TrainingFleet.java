@@ -9,12 +9,12 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The devices of [Training]. Their packets are constants, so that the cache does not record the
-/// encoder's paths for packets that only clients send.
+/// The simulated devices of [Training]. Their packets are constants, so that the startup cache does
+/// not record the encoder's code paths for packets that only clients send.
 ///
-/// There are enough of them for the JVM's quick compiler to take up the path of a CONNECT, and too
-/// few for the optimizing one. The cache records that. A node then compiles this path early and
-/// without the counters that make it slow.
+/// There are enough devices for the JVM's quick compiler (C1) to compile the CONNECT path, but too
+/// few for the optimizing compiler (C2). The cache records this, so a node compiles the path early
+/// and without the profiling counters that make it slow.
 final class TrainingFleet {
   /// The user `u` with the password `p`.
   static final String PASSWORD_FILE =
@@ -25,9 +25,10 @@ final class TrainingFleet {
   private static final int MESSAGES = 500;
   private static final int AT_ONCE = 10;
 
-  /// A packet in hexadecimal, where NAME stands for the device's name of four characters.
+  /// A packet in hexadecimal for each protocol version, in which NAME stands for the device's
+  /// four-character name.
   ///
-  /// @param response null: the node closes the connection
+  /// @param response the expected response, or null if the node closes the connection
   private record Step(String v3, String v5, @Nullable PacketType response) {}
 
   private static final List<Step> STEPS =
@@ -55,8 +56,8 @@ final class TrainingFleet {
     }
   }
 
-  /// Messages of QoS 1 to a persistent session on another node, one at a time. [#visit] makes the
-  /// session.
+  /// Sends QoS 1 messages, one at a time, to a persistent session on another node. [#visit] must
+  /// have created the session.
   static void exchange(int fromPort, int toPort) throws IOException {
     try (var publisher = new TrainingClient(fromPort);
         var subscriber = new TrainingClient(toPort)) {

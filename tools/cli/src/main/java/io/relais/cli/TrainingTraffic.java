@@ -14,14 +14,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/// The messages of [Training]: many clients that each get one message at a time.
+/// The message traffic of [Training]: many clients that each receive one message at a time.
 ///
 /// The startup cache records which methods the JVM has compiled, and their profiles. A node then
 /// compiles these methods early, and skips the slow code that would collect the profiles again. A
-/// branch that the training never takes is compiled only later, so the clients differ in version,
-/// QoS and payload size.
+/// branch that the training never takes is only compiled later, so the clients differ in protocol
+/// version, QoS and payload size.
 ///
-/// The clients encode their packets only once. Otherwise a node would also optimize their code.
+/// The clients encode their packets only once. Otherwise, a node would also optimize the clients'
+/// encoding code.
 ///
 /// Owner: one thread. Limits: a slow machine skips the remaining messages after [#TIME_MAX].
 final class TrainingTraffic implements AutoCloseable {
@@ -71,7 +72,7 @@ final class TrainingTraffic implements AutoCloseable {
 
   /// Sends each message to one subscriber.
   void sendInPairs(int messages) throws IOException {
-    byte[][][] packets = new byte[PAIRS][2][]; // by pair and QoS
+    byte[][][] packets = new byte[PAIRS][2][]; // indexed by pair and QoS
     for (int pair = 0; pair < PAIRS; pair++) {
       int payloadBytes = pair % 3 == 0 ? LARGE_PAYLOAD_BYTES : SMALL_PAYLOAD_BYTES;
       for (int qos = 0; qos <= 1; qos++) {

@@ -8,10 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.IVersionProvider;
 
-/// What `--version` prints.
+/// Provides the text that `--version` prints.
 final class Version implements IVersionProvider {
 
-  /// The version of the installed package. In the source tree, Maven writes it into a resource.
+  /// Returns the version of the installed package. In the source tree, the version comes from a
+  /// resource that Maven writes.
   static String ofRelais() {
     String home = System.getProperty("relais.home");
     try (InputStream resource =
@@ -27,7 +28,8 @@ final class Version implements IVersionProvider {
     }
   }
 
-  /// Like `1.0.0+2f0cfae3`. The launchers name the commit, if the sources came from git.
+  /// Returns the version with the commit, like `1.0.0+2f0cfae3`. The launchers pass the commit if
+  /// the sources came from git.
   static String withCommit() {
     String commit = System.getProperty("relais.commit", "");
     return commit.isEmpty() ? ofRelais() : ofRelais() + "+" + commit;

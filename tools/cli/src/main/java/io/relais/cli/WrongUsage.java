@@ -10,8 +10,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/// Says what is wrong with the arguments, and where help is: the help itself is longer than a
-/// window, so the reason would be out of sight.
+/// Prints what is wrong with the arguments and how to get help. The help itself is not printed,
+/// because it is longer than a terminal window and would scroll the error out of sight.
 final class WrongUsage implements IParameterExceptionHandler {
   static final int CODE = 2;
 
@@ -48,7 +48,7 @@ final class WrongUsage implements IParameterExceptionHandler {
             command.findOption("--config") == null ? "" : "; name a configuration file with -c");
   }
 
-  /// Without Java's names of numbers and constants.
+  /// Rewrites a picocli message without Java's names for numeric types and enum constants.
   private static String plain(String message) {
     return Pattern.compile("expected one of \\[([\\w, -]*)] \\(case-insensitive\\) but was")
         .matcher(message)

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What `bench` refuses before it opens a connection.
+/// Tests the options that `bench` rejects before it opens a connection.
 class BenchOptionsTest {
   @ParameterizedTest
   @CsvSource(

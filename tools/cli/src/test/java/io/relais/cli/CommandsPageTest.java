@@ -17,12 +17,12 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/// Writes `docs/commands.md` from the model that also parses the command line.
+/// Generates `docs/commands.md` from the same model that parses the command line.
 class CommandsPageTest {
   private static final Path PAGE = Path.of("../../docs/commands.md");
   private static final String WRITE = "./relais test CommandsPageTest -Drelais.write=true";
 
-  /// A mixin with as many options stands once, at the end.
+  /// A mixin with at least this many options is documented only once, at the end of the page.
   private static final int SHARED_OPTIONS_MIN = 4;
 
   private final StringBuilder page = new StringBuilder();
@@ -107,7 +107,7 @@ class CommandsPageTest {
     below(command).forEach(subcommand -> addCommand("###", subcommand));
   }
 
-  /// `ApiOptions` gives "API options".
+  /// Returns the section title for a mixin. For example, `ApiOptions` becomes "API options".
   private static String title(Class<?> mixin) {
     String word = mixin.getSimpleName().replace("Options", "").replaceAll("(?<=.)(?=[A-Z])", " ");
     return (word.length() <= 3
@@ -151,7 +151,7 @@ class CommandsPageTest {
     return argument.required() ? label : "[" + label + "]";
   }
 
-  /// Plain text as one line of Markdown.
+  /// Converts plain text to one line of escaped Markdown.
   private static String text(String... lines) {
     return String.join(" ", lines)
         .replace("%n", " ")

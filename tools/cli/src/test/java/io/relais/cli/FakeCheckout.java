@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// A copy of the repository's scripts. Maven is a script that records its arguments, and JDKs are
-/// folders with a `release` file.
+/// A copy of the repository's scripts. Maven is replaced by a script that records its arguments,
+/// and each JDK by a folder with a `release` file.
 final class FakeCheckout {
   private static final String JAVA =
       """
@@ -104,7 +104,8 @@ final class FakeCheckout {
     return new Ran(process.exitValue(), Files.readString(out), Files.readString(err));
   }
 
-  /// The tools that the script needs, in a folder without a `java` beside them.
+  /// Returns a `PATH` with one folder, which contains the tools that the script needs but no
+  /// `java`.
   String pathWithoutJava() throws IOException {
     Path tools = folder.resolve("tools");
     if (!Files.exists(tools)) {

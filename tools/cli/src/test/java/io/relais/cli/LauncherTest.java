@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Tests what the launcher finds, builds and runs, not Maven and Java.
+/// Tests what the launcher finds, builds and runs. Maven and Java themselves are not tested.
 class LauncherTest {
   @TempDir Path folder;
   private FakeCheckout checkout;

@@ -78,7 +78,8 @@ class MainTest {
       String arguments, String reason, String command) {
     Ran result = Ran.relais(arguments.split(" "));
 
-    // For the clients, as for those of mosquitto, 2 is the code of a CONNACK.
+    // The client commands exit with 1, because for them, as for mosquitto's clients, exit code 2 is
+    // a CONNACK return code.
     assertThat(result.code()).isEqualTo(command.matches("pub|sub|rr") ? 1 : 2);
     assertThat(result.err())
         .startsWith("relais: ")

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/// The advice for a port that is in use works when it is pasted.
+/// Checks that the options suggested for a port that is in use work when they are pasted into the
+/// command.
 class PortInUseTest {
   private static final String BEFORE_OPTIONS = "add these options: ";
 
@@ -112,7 +113,8 @@ class PortInUseTest {
     assertThat(dir).as("a saved cluster would keep its ports").doesNotExist();
   }
 
-  /// Below the ports of other tests and of outgoing connections, so the advised port stays free.
+  /// Occupies a port below those used by other tests and by outgoing connections, so that the
+  /// suggested replacement port stays free.
   private int occupy() throws IOException {
     for (int port = 4_000; ; port += 10) {
       try {

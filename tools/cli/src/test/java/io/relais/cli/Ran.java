@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import picocli.CommandLine;
 
-/// What one run of the command left: its exit code, standard output and standard error.
+/// The result of one run of a command: its exit code, standard output and standard error.
 record Ran(int code, String out, String err) {
   static Ran relais(String... arguments) {
     StringWriter out = new StringWriter();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `relais sub` with a server that refuses the filter `no`.
+/// Tests `relais sub` against a server that refuses the filter `no`.
 class RefusedSubscriptionTest {
   private final PrintStream standardError = System.err;
   private final ByteArrayOutputStream errors = new ByteArrayOutputStream();

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `relais pub --scram` with a server that does not know the user, and pretends that it does.
+/// Tests `relais pub --scram` against a server that does not know the user but pretends that it
+/// does.
 class ScramOptionTest {
   private static final String PUB = "pub --scram -u ann -P secret -t t -m payload";
   private static final String SIGNATURE = "v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=";
@@ -45,8 +46,8 @@ class ScramOptionTest {
     System.setErr(standardError);
   }
 
-  /// @param challenge empty: the server sends none
-  /// @param signature `-`: the server sends no CONNACK
+  /// @param challenge the server's challenge, or an empty string if the server sends none
+  /// @param signature the server's signature, or `-` if the server sends no CONNACK
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

@@ -21,8 +21,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TestScriptTest {
   private static final String UNCHECKED = "-Dunchecked -Dbuild.folder=target/tests";
 
-  /// Installs a command of the package's name; `couple` brings that of `follower` too, `refused`
-  /// none, and no list is taken with it.
+  /// A fake `apt-get` that installs a command with the same name as the package. The package
+  /// `couple` also installs the command `follower`. Any list of packages that contains `refused` is
+  /// rejected.
   private static final String APT =
       """
       #!/bin/sh
@@ -475,7 +476,8 @@ class TestScriptTest {
     assertThat(Files.exists(repository.resolve("built"))).isEqualTo(code == 0);
   }
 
-  /// Writes the list of Debian packages, and suites of which `servers` needs them all.
+  /// Writes the list of Debian packages, and a list of suites in which the `servers` suite needs
+  /// all of these packages.
   private void packages(String... lines) throws IOException {
     Files.write(
         repository.resolve("testing/system-tests/packages.txt"),

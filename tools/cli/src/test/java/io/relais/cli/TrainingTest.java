@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The clients of the training, against a single node.
+/// Runs the clients of the startup cache training against a single node.
 @Tag("modules")
 class TrainingTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -15,20 +15,20 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
 
-/// A group as `list --json` prints it.
+/// The status of a group, as `list --json` prints it.
 ///
-/// @param provider null if the group's file is damaged
-/// @param problem what is wrong with that file
+/// @param provider the provider, or null if the group's file is damaged
+/// @param problem the error in the group's file, or null
 public record GroupStatus(
     String group,
     Group.@Nullable Provider provider,
     List<Entry> instances,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String problem) {
   /// @param state `running`, `starting`, `no-quorum`, `draining`, `stopped`, `failed`,
-  ///   `not-installed`, `unreachable`, or `unknown` without sudo
-  /// @param dashboard null if only `open` reaches it
-  /// @param connections null for another broker
-  /// @param problem why something is not known
+  ///   `not-installed`, `unreachable`, or `unknown` if sudo is not available
+  /// @param dashboard the dashboard URL, or null if only the `open` command can reach the dashboard
+  /// @param connections the number of connections, or null for a broker other than Relais
+  /// @param problem the reason why part of the status is missing, or null
   public record Entry(
       String name,
       String state,
@@ -48,7 +48,7 @@ public record GroupStatus(
               : null;
       JsonNode node = MissingNode.getInstance();
       try {
-        // The API comes first, because it needs no sudo.
+        // Try the API first, because it does not need sudo.
         String health = installation.health();
         if (health.equals(Installation.SILENT) || !installation.isRelais) {
           state = "unknown";
@@ -70,7 +70,7 @@ public record GroupStatus(
       return new Entry(
           installation.name(),
           state,
-          // Without the commit, as for a node that is stopped.
+          // Strip the commit suffix, to match the version shown for a stopped node.
           node.path("version")
               .stringValueOpt()
               .map(full -> full.replaceFirst("\\+.*", ""))

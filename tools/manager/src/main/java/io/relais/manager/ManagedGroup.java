@@ -49,16 +49,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/// What a user can do with one group. A change edits the group's file, looks at the hosts, and does
-/// what is missing. So running it again continues after a failure.
+/// The operations on one group. Each change edits the group's file, inspects the hosts, and
+/// performs only the missing steps, so repeating a failed change resumes it.
 ///
-/// Owner: the thread of the command. The first change locks the group until the manager is closed.
+/// Owner: the thread that runs the command. The first change locks the group until this object is
+/// closed.
 public final class ManagedGroup implements AutoCloseable {
   private static final Duration ENDLESS = Duration.ofDays(365);
 
-  /// @param version of this program
+  /// @param version the version of this program
   /// @param timeout how long a node may take to start and catch up
-  /// @param isDry whether steps are only shown
+  /// @param isDry whether this is a dry run, which only shows the steps
   public record Options(String version, Duration timeout, boolean isDry) {}
 
   private final GroupFiles files;
@@ -67,7 +68,7 @@ public final class ManagedGroup implements AutoCloseable {
   private final Secrets secrets;
   private final Map<Instance, Installation> installations = new ConcurrentHashMap<>();
   private @Nullable Group group;
-  private @Nullable Group saved; // the group's file; `group` can have edits that are not in it yet
+  private @Nullable Group saved; // as in the group's file; `group` may have unsaved edits
   private Runnable onSave = () -> {};
   private @Nullable Closeable lock;
   private boolean isDraft; // the group exists only for a dry run
@@ -92,7 +93,7 @@ public final class ManagedGroup implements AutoCloseable {
 
   private void lock() throws IOException {
     if (lock == null) {
-      var _ = group(); // fails if there is none
+      var _ = group(); // throws if the group does not exist
       lock = files.lock();
       group = files.read();
       saved = group;
@@ -104,7 +105,8 @@ public final class ManagedGroup implements AutoCloseable {
     }
   }
 
-  /// For commands that may start nodes.
+  /// Locks the group, and fails if a restore or recovery has not finished replacing the data. For
+  /// commands that may start nodes.
   private void lockConsistentGroup() throws IOException {
     lock();
     RebuildProgress.read(files).requireDataInPlace(files);
@@ -119,22 +121,23 @@ public final class ManagedGroup implements AutoCloseable {
     saved = changed;
   }
 
-  // ---- what is wanted
+  // ---- desired state
 
-  /// Writes the file of a new group. Installs nothing.
+  /// Writes the file of a new group, without installing anything.
   ///
-  /// After a first installation has failed, the same definition is accepted again. Another one
-  /// replaces it, unless the user has edited the file, or the manager has changed a host.
+  /// If the first installation has failed, the same definition is accepted again. A different
+  /// definition replaces the old one, unless the user has edited the file or the manager has
+  /// changed a host.
   ///
   /// @param count how many instances to add on this machine or in the cloud
-  /// @param hosts on which to add one each
+  /// @param hosts the hosts on which to add one instance each
   public void create(Group first, int count, List<String> hosts) throws IOException {
     Group.require(
         first.dockerVersion() == null || !first.dockerVersion().contains(":"),
         "docker-version %s is from Docker's own repository, but the manager installs the distribution's docker.io. Leave it out, or take one from `apt-cache madison docker.io`"
             .formatted(first.dockerVersion()));
     Group newGroup = new NewInstances(files, steps).addTo(first, count, hosts);
-    if (newGroup.provider().isCloud()) { // a copied file names the machines of another group
+    if (newGroup.provider().isCloud()) { // a copied file lists another group's machines
       newGroup =
           newGroup.withInstances(
               newGroup.instances().stream()
@@ -170,25 +173,26 @@ public final class ManagedGroup implements AutoCloseable {
     }
   }
 
-  /// Adds instances, which [#apply] installs. It writes them to the file only after it has checked
-  /// their hosts, so that a mistyped host leaves nothing behind.
+  /// Adds instances, which [#apply] installs. [#apply] writes them to the group's file only after
+  /// checking their hosts, so that a mistyped host is not saved.
   public void add(int count, List<String> hosts) throws IOException {
     lock();
     group = new NewInstances(files, steps).addTo(group(), count, hosts);
   }
 
-  /// Opens or closes the dashboard with the next [#apply], see [Group#withDashboard].
+  /// Sets who can reach the dashboard. Takes effect with the next [#apply]. See
+  /// [Group#withDashboard].
   public void setDashboard(Group.Dashboard access, List<String> networks) throws IOException {
     lock();
     group = group().withDashboard(access, networks);
   }
 
-  /// Runs an action whenever the group's file has been written.
+  /// Sets an action to run after each write of the group's file.
   public void onSave(Runnable action) {
     onSave = action;
   }
 
-  /// Sets variables of Terraform in the file. The others stay.
+  /// Sets Terraform variables in the group's file. Other variables keep their values.
   public void setVariables(ObjectNode variables) throws IOException {
     lock();
     save(group().withVariables(variables));
@@ -196,7 +200,7 @@ public final class ManagedGroup implements AutoCloseable {
 
   // ---- changes
 
-  /// Brings the hosts to what the group's file says.
+  /// Updates the hosts to match the group's file.
   public void apply() throws IOException {
     lockConsistentGroup();
     Optional<Ready> ready = prepare(group().image() == null ? group().packageId() : null);
@@ -206,9 +210,10 @@ public final class ManagedGroup implements AutoCloseable {
     }
   }
 
-  /// The same with another package. After a failure, the file names the previous one again.
+  /// Like [#apply], but installs another package. After a failure, the group's file is reset to the
+  /// previous package.
   ///
-  /// @param file null: the manager's own
+  /// @param file the package to install, or null to use the manager's own package
   public void upgrade(@Nullable Path file) throws IOException {
     Group.require(
         group().image() == null,
@@ -234,10 +239,10 @@ public final class ManagedGroup implements AutoCloseable {
 
   private record Ready(Fleet fleet, String packageId) {}
 
-  /// Gets the package and the machines. Those of a cloud cost money, so they come last.
+  /// Obtains the package and the machines. Cloud machines cost money, so they are created last.
   ///
-  /// @param given the ID of the package; null: the default
-  /// @return empty if this is a dry run, and machines are missing
+  /// @param given the package ID, or null for the default package
+  /// @return empty if this is a dry run and some machines do not exist yet
   private Optional<Ready> prepare(@Nullable String given) throws IOException {
     if (!options.isDry) {
       files.noteInstallationAttempt();
@@ -269,12 +274,13 @@ public final class ManagedGroup implements AutoCloseable {
     if (options.isDry && remaining.size() < group().instances().size()) {
       return Optional.empty();
     }
-    disconnect(); // a new machine can have the address of the old one
+    disconnect(); // a new machine may reuse the old machine's address
     steps.each(chosen(List.of()), node -> cloud.awaitBoot(node, options.timeout));
     return Optional.of(new Ready(surveyed(), packageId));
   }
 
-  /// Without a majority, new machines could not join. So this saves what the others have.
+  /// Takes a backup from the first remaining instance that responds, if any, and returns the error
+  /// to throw. The cluster has lost its majority, so new machines could not join it.
   private IOException rescue(List<Installation> remaining, Set<String> lost) throws IOException {
     for (Installation node : remaining) {
       if (!node.health().equals(Installation.SILENT)) {
@@ -317,10 +323,10 @@ public final class ManagedGroup implements AutoCloseable {
     }
   }
 
-  // ---- backups and disasters
+  // ---- backup and disaster recovery
 
-  /// @param target a file or a folder; null: the group's folder for backups
-  /// @return the file
+  /// @param target a file or a folder, or null for the group's backup folder
+  /// @return the backup file
   public Path backUp(@Nullable Path target) throws IOException {
     lockConsistentGroup();
     requireRelais();
@@ -335,7 +341,7 @@ public final class ManagedGroup implements AutoCloseable {
   /// Replaces the data of the group with a backup. Installs the group first, if necessary.
   ///
   /// @param lost see [Survivors#requireNamed]
-  /// @param force also if something accepts connections at the address of a lost node
+  /// @param force whether to continue even if the address of a lost node still accepts connections
   public void restore(Backup backup, List<String> lost, boolean force) throws IOException {
     lock();
     requireRelais();
@@ -352,15 +358,16 @@ public final class ManagedGroup implements AutoCloseable {
     if (!options.isDry) {
       save(group());
       rebuild.restore(backup);
-      var _ = secrets.showOnce(); // the backup has its own accounts
+      var _ = secrets.showOnce(); // never show it: the backup has its own accounts
       startRebuilt(survivors);
     }
   }
 
-  /// Continues with the newest data that is left after the cluster has lost its majority.
+  /// Rebuilds a cluster that has lost its majority from the newest remaining data.
   ///
   /// @param lost see [Survivors#requireNamed]
-  /// @param force as for [#restore], and also without data that cannot be recovered
+  /// @param force as for [#restore]. Also continues without the data of nodes that cannot be
+  ///   recovered
   public void recover(List<String> lost, boolean force) throws IOException {
     lock();
     requireRelais();
@@ -372,7 +379,7 @@ public final class ManagedGroup implements AutoCloseable {
       throw new IOException("The group is not installed, so it has no data to recover");
     }
     Survivors survivors = Survivors.find(chosen(List.of()), steps);
-    // Hosts that come back in the middle of a recovery become part of it.
+    // Hosts that come back during an unfinished recovery are included in that recovery.
     if (progress != RebuildProgress.RECOVER && survivors.haveMajority(steps)) {
       if (progress != RebuildProgress.START || !survivors.lost().isEmpty()) {
         throw new WrongCommandException(
@@ -443,7 +450,7 @@ public final class ManagedGroup implements AutoCloseable {
 
   // ---- running instances
 
-  /// @param names empty: all instances
+  /// @param names the instances to start, or an empty list for all
   public void start(List<String> names) throws IOException {
     Fleet fleet = reachable(names);
     List<Installation> chosen = installed(names);
@@ -480,7 +487,9 @@ public final class ManagedGroup implements AutoCloseable {
         });
   }
 
-  /// If the host in the group's file was mistyped, the node may still run on its real host.
+  /// Fails if the instance is missing from its configured host and was installed on another host.
+  /// If the host in the group's file was mistyped, the node may still be running on its real host.
+  /// Cloud groups are not checked.
   private void requireSameHost(Installation node) throws IOException {
     for (Instance known : files.installed().orElse(group()).instances()) {
       if (known.name().equals(node.name())
@@ -494,7 +503,7 @@ public final class ManagedGroup implements AutoCloseable {
     }
   }
 
-  /// Restarts nodes that do not work at once, and the others one at a time.
+  /// Restarts unhealthy nodes together, and then healthy nodes one at a time.
   public void restart(List<String> names) throws IOException {
     Fleet fleet = surveyed();
     List<Installation> down = new ArrayList<>();
@@ -532,9 +541,10 @@ public final class ManagedGroup implements AutoCloseable {
     new Renewal(secrets, names, steps, () -> deployment(group(), fleet)).run(newAuthority);
   }
 
-  /// Takes an instance out of the cluster, and deletes it with its copy of the data.
+  /// Removes an instance from the cluster, and deletes the instance and its copy of the data.
   ///
-  /// @param force also if its host cannot be reached, or it is not in the file
+  /// @param force whether to continue even if the instance's host is unreachable, or the instance
+  ///   is not in the group's file
   public void remove(String name, boolean force) throws IOException {
     lockConsistentGroup();
     List<Instance> rest = group().without(name).instances();
@@ -568,7 +578,7 @@ public final class ManagedGroup implements AutoCloseable {
     }
     cloud.approve(List.of());
     if (!cloud.had(name)) {
-      forget(name); // even if the quota is still too small for the others
+      forget(name); // even if the quota is too small for the other machines
     } else if (group().packageId() != null) {
       var _ = leaveCluster(name, leaving, force || lost.contains(name));
     }
@@ -579,7 +589,7 @@ public final class ManagedGroup implements AutoCloseable {
     Group rest = group().without(name);
     if (!options.isDry) {
       secrets.forget(name);
-      // The file may have edits that the hosts have not seen.
+      // The group's file may have edits that have not been applied to the hosts.
       files.keepCopy(
           files
               .installed()
@@ -590,7 +600,7 @@ public final class ManagedGroup implements AutoCloseable {
     save(rest);
   }
 
-  /// @return the leaving instance, if its host answers
+  /// @return the leaving instance, or an empty list if its host does not respond
   private List<Installation> leaveCluster(String name, List<Installation> leaving, boolean force)
       throws IOException {
     List<Installation> reached = surveyToDelete(leaving, force);
@@ -623,7 +633,7 @@ public final class ManagedGroup implements AutoCloseable {
     return leaving.stream().filter(reached::contains).toList();
   }
 
-  /// @param force whether the hosts of these instances may be unreachable or wrong
+  /// @param force whether the hosts of `toDelete` may be unreachable or wrong
   /// @return all instances whose hosts have responded
   private List<Installation> surveyToDelete(List<Installation> toDelete, boolean force)
       throws IOException {
@@ -635,7 +645,7 @@ public final class ManagedGroup implements AutoCloseable {
 
   /// Deletes all instances, and then the group.
   ///
-  /// @param force also if hosts cannot be reached
+  /// @param force whether to continue even if hosts are unreachable
   public void destroy(boolean keepData, boolean force) throws IOException {
     lock();
     if (!force) {
@@ -680,7 +690,7 @@ public final class ManagedGroup implements AutoCloseable {
     }
   }
 
-  // ---- looking
+  // ---- inspection
 
   public GroupStatus status() throws IOException {
     List<Installation> all = chosen(List.of());
@@ -694,18 +704,19 @@ public final class ManagedGroup implements AutoCloseable {
         files.name(), group().provider(), all.stream().map(found::get).toList(), null);
   }
 
-  /// What the user should do about a restore or a recovery that was interrupted; null: nothing.
+  /// Returns instructions for finishing an interrupted restore or recovery, or null if there is
+  /// none.
   public @Nullable String unfinishedWork() throws IOException {
     return RebuildProgress.advice(files);
   }
 
-  /// The first password of `admin`, unless it was shown before.
+  /// Returns the initial password of `admin`, or null if it has already been shown.
   public @Nullable String firstPasswordOnce() throws IOException {
     return secrets.showOnce();
   }
 
-  /// The address of a dashboard that answers. For a remote host, it works until the manager is
-  /// closed.
+  /// Returns the URL of a dashboard that responds. For a remote host, the URL works until this
+  /// object is closed.
   public URI dashboard(List<String> names) throws IOException {
     OtherBroker other = group().otherBroker();
     if (other != null && !other.hasDashboard()) {
@@ -727,7 +738,7 @@ public final class ManagedGroup implements AutoCloseable {
     throw new IOException(String.join("\n", problems));
   }
 
-  /// The process ID of a local instance; empty if it has none.
+  /// Returns the process ID of a local instance, or empty if the instance has no process.
   public Optional<Long> process(String name) throws IOException {
     return chosen(List.of(name))
         .getFirst()
@@ -763,9 +774,9 @@ public final class ManagedGroup implements AutoCloseable {
         });
   }
 
-  /// Runs a command on hosts, on all at once.
+  /// Runs a command on the hosts in parallel.
   ///
-  /// @param words one word is a line for the shell; several are a program and its arguments
+  /// @param words either a single shell command line, or a program followed by its arguments
   public void run(List<String> names, List<String> words, boolean asRoot) throws IOException {
     var script =
         new Script(words.size() == 1 ? words.getFirst() : Programs.quoted(words), null, ENDLESS);
@@ -784,7 +795,7 @@ public final class ManagedGroup implements AutoCloseable {
 
   // ---- instances
 
-  /// @param names empty: all
+  /// @param names the instances to return, or an empty list for all
   private List<Installation> chosen(List<String> names) throws IOException {
     List<String> known = group().instances().stream().map(Instance::name).toList();
     names.forEach(
@@ -837,7 +848,8 @@ public final class ManagedGroup implements AutoCloseable {
     return fleet;
   }
 
-  /// Under another name, the manager would not recognize an instance, and would leave it running.
+  /// Fails if an installed instance is missing from the group's file. The manager would not
+  /// recognize a renamed instance, and would leave it running.
   private void requireKnownNames() throws IOException {
     for (Instance known : files.installed().orElse(group()).instances()) {
       if (group().instances().stream()
@@ -849,15 +861,16 @@ public final class ManagedGroup implements AutoCloseable {
     }
   }
 
-  /// The instances whose hosts answer. Those with these names must.
+  /// Returns the instances whose hosts respond. Fails if the host of an instance in `names` does
+  /// not respond.
   private Fleet reachable(List<String> names) throws IOException {
     lockConsistentGroup();
     return fleet(survey(chosen(names), ""));
   }
 
-  /// Looks at all hosts.
+  /// Surveys all hosts.
   ///
-  /// @return those that have answered
+  /// @return the instances whose hosts have responded
   private List<Installation> survey(List<Installation> needed, String advice) throws IOException {
     List<Installation> reached = new CopyOnWriteArrayList<>(chosen(List.of()));
     steps.each(

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs random sequences of all commands, with typing mistakes, noisy shells, lost connections and
-/// a killed manager. It never uses `--force`. The rules are:
+/// Runs random sequences of all commands, with typos, login scripts that print output, lost
+/// connections and a killed manager. The test never uses `--force`. It checks these invariants:
 ///
 /// - A command that succeeds has had its effect.
-/// - After a mistake or a passing failure, the corrected or repeated command succeeds.
-/// - Keys and backups stay while a node runs, and only a restore loses messages.
+/// - After a mistake or a transient failure, the corrected or repeated command succeeds.
+/// - Keys and backups are kept while a node runs, and only a restore loses messages.
 ///
 /// `-Drelais.sequences=N` runs more sequences.
 @Tag("modules")
@@ -55,7 +55,8 @@ class CommandSequencesTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void every_command_keeps_the_rules(long seed) {
-    random = new Random(seed * 0x9E3779B97F4A7C15L); // close seeds begin with similar numbers
+    // scramble the seed, because nearby seeds produce similar first numbers
+    random = new Random(seed * 0x9E3779B97F4A7C15L);
     user.host(TYPO).isReachable = false;
     try {
       create();
@@ -258,7 +259,7 @@ class CommandSequencesTest {
         });
   }
 
-  // ---- the rules
+  // ---- the invariants
 
   private void run(
       String title, User.Command command, User.@Nullable Command mistyped, Check effect)
@@ -335,7 +336,7 @@ class CommandSequencesTest {
     return hosts().stream().map(host -> host.file(name)).toList();
   }
 
-  /// @return the names of their instances
+  /// @return the names of the instances on the lost hosts
   private List<String> loseHosts(int count) throws IOException {
     List<FakeHost> left = new ArrayList<>(hosts());
     List<String> names = new ArrayList<>();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// Opening the dashboard to the network.
+/// Tests opening the dashboard to the network.
 @Tag("modules")
 class DashboardAccessTest {
   @RegisterExtension final User user = new User();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Backups, restores and recoveries.
+/// Tests backups, restores and recoveries.
 @Tag("modules")
 class DisasterTest {
   private static final Backup.Key OWN_KEY = new Backup.Passphrase(null);

@@ -40,10 +40,10 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// A machine that does in memory what the functions of `instance.sh` do. The API of its node
-/// listens on loopback, like the near end of a tunnel.
+/// A fake machine that simulates the functions of `instance.sh` in memory. Its node's API listens
+/// on loopback, like the local end of an SSH tunnel.
 ///
-/// Owner: the lock of its [FakeNodes]. Tests change it between commands.
+/// Owner: guarded by the lock of its [FakeNodes]. Tests modify the host between commands.
 public final class FakeHost implements Host {
   private static final Pattern WORD = Pattern.compile("(?:'[^']*+'|\\\\'|[^ '])++");
 
@@ -54,13 +54,14 @@ public final class FakeHost implements Host {
 
   final String address;
 
-  /// What functions print before they fail, by name.
+  /// The script functions that fail, mapped from the function name to the error that it prints.
   final Map<String, String> failures = new ConcurrentHashMap<>();
 
-  /// A release does not start if its package or one of its files contains one of these.
+  /// Strings that prevent a release from starting if its package ID or one of its files contains
+  /// any of them.
   final Set<String> fatal = ConcurrentHashMap.newKeySet();
 
-  /// The files of each call of `configure`.
+  /// The files that were passed to each call of `configure`.
   final List<Map<String, String>> configured = new CopyOnWriteArrayList<>();
 
   final Set<String> packages = new TreeSet<>();
@@ -73,7 +74,7 @@ public final class FakeHost implements Host {
   /// Whether a firewall blocks connections from other hosts to the cluster port.
   volatile boolean blocksCluster;
 
-  /// What a login script prints before each command.
+  /// The text that a login script prints before each command.
   volatile String greeting = "";
 
   /// Whether a login script ends each session with exit code 0, before the command runs.
@@ -90,21 +91,22 @@ public final class FakeHost implements Host {
   volatile boolean hasJoined;
   volatile boolean isDraining;
 
-  /// How many messages its data contains.
+  /// The number of messages in the node's data.
   volatile int messages;
 
-  /// Whether its data is the beginning of a new cluster.
+  /// Whether the node's data has been recovered to form the start of a new cluster.
   volatile boolean hasRecovered;
 
   volatile boolean isDataCorrupt;
 
-  /// The number of messages in each folder with old data.
+  /// The number of messages in each folder of data that was set aside.
   final List<Integer> setAside = new CopyOnWriteArrayList<>();
 
-  /// The connection fails once, when this many more scripts have begun; negative: never.
+  /// The number of scripts that still succeed before the connection fails once. A negative value
+  /// means that it never fails.
   final AtomicInteger scriptsUntilFailure = new AtomicInteger(-1);
 
-  /// Whether the script during which the connection fails has run.
+  /// Whether the connection fails after the script has run, rather than before it.
   volatile boolean failsAfterScript;
 
   int starts;
@@ -169,7 +171,8 @@ public final class FakeHost implements Host {
     if (text.equals("true") || text.endsWith(Script.of(Map.of(), "doctor.sh"))) {
       return new Programs.Result(0, findings, "");
     }
-    if (!text.contains("\nrunner=") && !text.startsWith("runner=")) { // a command of the user
+    // a user's own command, not a function of `instance.sh`
+    if (!text.contains("\nrunner=") && !text.startsWith("runner=")) {
       lines.accept((privileged ? "root: " : "user: ") + text);
       return new Programs.Result(failures.containsKey(text) ? 7 : 0, "", "");
     }
@@ -325,7 +328,7 @@ public final class FakeHost implements Host {
     messages = 0;
   }
 
-  /// As if it had burned down.
+  /// Simulates the permanent loss of the machine.
   void destroy() {
     isReachable = false;
     process = "stopped";
@@ -376,12 +379,12 @@ public final class FakeHost implements Host {
     }
   }
 
-  /// As if its system was installed anew.
+  /// Simulates a reinstall of the operating system.
   void wipe() {
     uninstall(false);
   }
 
-  /// As if somebody had edited the configuration on the host.
+  /// Simulates a manual edit of the configuration on the host.
   void spoilFiles() {
     releases.replaceAll((_, whole) -> new Folder(whole.packageId, "", whole.files));
   }
@@ -411,7 +414,8 @@ public final class FakeHost implements Host {
     return release == null ? "" : release.packageId;
   }
 
-  /// Of the current release; empty if there is none.
+  /// Returns the contents of a file in the current release, or an empty string if there is no such
+  /// file or release.
   public String file(String name) {
     synchronized (nodes) {
       Folder release = releases.get(current);
@@ -440,7 +444,7 @@ public final class FakeHost implements Host {
     return file("relais.yaml").contains("dashboard.crt");
   }
 
-  /// Has the certificate that the manager has written.
+  /// Returns the HTTPS server for the API, which uses the certificate that the manager has written.
   private FakeHttpServer secureApi() throws IOException {
     if (secureApi == null) {
       secureApi =

@@ -20,14 +20,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// The nodes on the fake hosts: what they share, and the calls of their API that the manager uses.
+/// Simulates the nodes on the fake hosts: their shared state, and the API endpoints that the
+/// manager uses.
 ///
-/// Owner: its lock. Tests change it between commands.
+/// Owner: guarded by this object's lock. Tests modify it between commands.
 final class FakeNodes {
   private static final String SESSION = "a-session";
   private static final String NODES = "/api/v1/nodes";
 
-  /// Their addresses by name. Empty until a cluster has formed.
+  /// The addresses of the cluster members, by name. Empty until a cluster has formed.
   final Map<String, String> members = new TreeMap<>();
 
   final Set<String> keys = new HashSet<>();
@@ -37,27 +38,27 @@ final class FakeNodes {
 
   volatile boolean wasRebalanced;
 
-  /// How many entries a member is behind.
+  /// The number of log entries by which each member lags behind, by name.
   final Map<String, Integer> lags = new HashMap<>();
 
   String leader = "lyon-1";
 
-  /// Of `admin`; null: the first one.
+  /// The password of `admin`, or null if it is still the initial password.
   @Nullable String password;
 
-  /// How many sign-ins it refuses after each wrong password.
+  /// The number of sign-ins that are refused after each wrong password.
   int lockout;
 
   int wrongPasswords;
   private int lockedSignIns;
 
-  /// How many changes of the members it still refuses.
+  /// The number of upcoming membership changes that will be refused.
   int refusals;
 
-  /// Messages do not reach nodes of this version.
+  /// Nodes of this version receive no messages.
   String deafVersion = "";
 
-  /// Calls that have carried a key or a password.
+  /// The number of requests that carried an API key or a password.
   int secretsReceived;
 
   private final FakeSurroundings surroundings;
@@ -82,7 +83,7 @@ final class FakeNodes {
     }
   }
 
-  /// A new cluster forms when all its nodes run.
+  /// Called when a node starts. A new cluster forms once all of its nodes are running.
   void onStart(FakeHost host) {
     List<FakeHost> clustered =
         running().stream().filter(node -> node.isClustered() && !node.blocksCluster).toList();
@@ -115,7 +116,7 @@ final class FakeNodes {
     return running().stream().filter(host -> state(host).matches("ready|draining")).toList();
   }
 
-  /// Stores one more message on the nodes that work.
+  /// Stores one more message on each node that is serving.
   synchronized void acknowledgeMessage() {
     assertThat(serving()).isNotEmpty().allSatisfy(host -> host.messages++);
   }
@@ -238,7 +239,8 @@ final class FakeNodes {
     return running().stream().filter(host -> host.name().equals(name)).toList();
   }
 
-  /// Repeats the last messages, so that no test depends on whether its listeners came first.
+  /// Registers a subscriber and replays the last messages to it, so that no test depends on whether
+  /// the subscription came before the publish.
   private void subscribe(FakeHost host, HttpExchange exchange) throws IOException {
     exchange.sendResponseHeaders(200, 0);
     HttpExchange before = listeners.put(host, exchange);
@@ -252,7 +254,8 @@ final class FakeNodes {
     HttpExchange listener = listeners.get(to);
     if (to.version().equals(deafVersion)) {
       surroundings.pause(
-          Programs.SHORT_TIMEOUT); // nothing will come, however long the manager waits
+          // advance the clock, because no message will arrive however long the manager waits
+          Programs.SHORT_TIMEOUT);
     } else if (listener != null) {
       try {
         listener

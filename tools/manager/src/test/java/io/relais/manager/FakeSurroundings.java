@@ -16,7 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Hosts that exist as soon as somebody names them, a cloud, and a clock that only pauses move.
+/// A fake environment for the manager, with hosts that are created on first use, a cloud, and a
+/// clock that advances only in [#pause].
 ///
 /// Owner: any thread.
 public final class FakeSurroundings implements ManagerEnvironment, AutoCloseable {
@@ -87,7 +88,8 @@ public final class FakeSurroundings implements ManagerEnvironment, AutoCloseable
     return Instant.now();
   }
 
-  /// Longer than asked, so that a timeout takes few attempts.
+  /// Advances the clock by one second more than requested, so that a timeout expires after few
+  /// attempts.
   @Override
   public void pause(Duration time) {
     nanos.addAndGet(time.plusSeconds(1).toNanos());

@@ -19,13 +19,14 @@ import java.util.TreeSet;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Terraform with a module that has one machine for each name. A machine's ID is also its address.
+/// A fake Terraform with a module that creates one machine per name. A machine's ID is also its
+/// address.
 ///
-/// Owner: the thread of the command.
+/// Owner: the thread that runs the command.
 public final class FakeTerraform implements TerraformProgram.Launcher {
   private record Change(String name, List<String> actions) {}
 
-  /// The IDs of the machines in its state, by name.
+  /// The IDs of the machines in Terraform's state, by name.
   public final Map<String, String> machines = new TreeMap<>();
 
   final Set<String> tainted = new HashSet<>();
@@ -34,7 +35,7 @@ public final class FakeTerraform implements TerraformProgram.Launcher {
 
   private final FakeSurroundings surroundings;
   private final List<Change> plan = new ArrayList<>();
-  private String zone = ""; // in another one, all machines must be replaced
+  private String zone = ""; // changing the zone replaces all machines
   private String plannedZone = "";
   private int created;
   private JsonNode module = Json.MAPPER.createObjectNode();
@@ -161,7 +162,7 @@ public final class FakeTerraform implements TerraformProgram.Launcher {
     return log.toString();
   }
 
-  /// Deletes a machine, as the console of a cloud would.
+  /// Deletes a machine outside Terraform, as a user would in the cloud provider's console.
   void lose(String name) {
     FakeHost host = surroundings.host(String.valueOf(machines.remove(name)));
     tainted.remove(name);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Adding and removing instances, and the end of a group.
+/// Tests adding and removing instances, and destroying a group.
 @Tag("modules")
 class MembersTest {
   @RegisterExtension final User user = new User();

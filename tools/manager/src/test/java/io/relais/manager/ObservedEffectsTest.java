@@ -11,7 +11,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A command succeeds only if the manager has seen its effect, and a failure names its cause.
+/// Checks that a command succeeds only if the manager has observed its effect, and that a failure
+/// reports its cause.
 @Tag("modules")
 class ObservedEffectsTest {
   private static final User.Command STOP = group -> group.stop(List.of());

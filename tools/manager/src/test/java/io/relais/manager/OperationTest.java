@@ -15,7 +15,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Starting, stopping and looking at instances, by one manager at a time.
+/// Tests starting, stopping and inspecting instances, and that only one manager can change a group
+/// at a time.
 @Tag("modules")
 class OperationTest {
   @RegisterExtension final User user = new User();
@@ -151,7 +152,8 @@ class OperationTest {
     assertThat(user.runs(group -> group.stop(List.of()))).isEqualTo("lyon-1: stop");
   }
 
-  /// The lock belongs to a process, so the other manager must be one.
+  /// A second manager that holds the group's lock. It must run as a separate process, because the
+  /// lock belongs to a process.
   static final class LockHolder {
     private LockHolder() {}
 

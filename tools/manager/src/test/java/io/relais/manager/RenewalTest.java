@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// New certificates for nodes that keep running.
+/// Tests renewing certificates while the nodes keep running.
 @Tag("modules")
 class RenewalTest {
   @RegisterExtension final User user = new User();
@@ -50,7 +50,8 @@ class RenewalTest {
     List<Map<String, String>> ofB = user.host("b").configured;
     List<Map<String, String>> ofC = user.host("c").configured;
     assertThat(ofC).hasSize(4);
-    for (int round = 1; round < ofC.size(); round++) { // b has had the first round twice
+    // b received the first round twice, because the first attempt failed on c
+    for (int round = 1; round < ofC.size(); round++) {
       for (Map<String, String> b : ofB.subList(round, round + 2)) {
         for (Map<String, String> c : ofC.subList(round - 1, round + 1)) {
           assertThat(trusts(b, c) && trusts(c, b)).as("in round %d", round).isTrue();

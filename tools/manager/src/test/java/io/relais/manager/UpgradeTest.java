@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Other packages and settings for a group that is running, and the way back.
+/// Tests changing the package and settings of a running group, and rolling back.
 @Tag("modules")
 class UpgradeTest {
   @RegisterExtension final User user = new User();

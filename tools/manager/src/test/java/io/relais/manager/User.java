@@ -25,16 +25,17 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/// Somebody who manages the group `lyon` in [FakeSurroundings]. Each command gets a manager of its
-/// own, as on the command line.
+/// A simulated user who manages the group `lyon` in [FakeSurroundings]. Each command gets a new
+/// manager, as on the command line.
 ///
-/// Owner: the thread of the test. Any thread may call the [Dialog].
+/// Owner: the test thread. Any thread may call the [Dialog] methods.
 public final class User implements Dialog, BeforeEachCallback, AfterEachCallback {
   public interface Command {
     void run(ManagedGroup group) throws IOException;
   }
 
-  /// Ends a command where it is: the manager catches nothing of this kind.
+  /// Simulates killing the manager. It aborts a command immediately, because the manager does not
+  /// catch this kind of exception.
   private static final class Killed extends RuntimeException {
     private static final long serialVersionUID = 1;
   }
@@ -81,18 +82,20 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
     return Stream.of(addresses).map(address -> "root@" + address).toList();
   }
 
-  /// The same, and installs version 1.0.
+  /// Creates the group with an instance on each of these hosts, and installs version 1.0.
   void installs(String... addresses) throws IOException {
     creates(addresses);
     runs(upgrade("1.0"));
   }
 
-  /// Also the first installation of a package.
+  /// Returns a command that upgrades to this version. The same command performs the first
+  /// installation of a package.
   public Command upgrade(String version) throws IOException {
     return upgrade(version, 17);
   }
 
-  /// Its Java is for amd64, and needs this version of glibc.
+  /// Like [#upgrade(String)], but the package's Java runtime, which is for amd64, requires this
+  /// minor version of glibc 2.
   public Command upgrade(String version, int glibcMinor) throws IOException {
     Path archive = folder.resolve(version + ".tar.gz");
     if (!Files.exists(archive)) {
@@ -114,17 +117,19 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
     };
   }
 
-  /// @return the steps and what else the manager has told, one on each line
+  /// @return the steps and other messages that the manager reported, one per line
   public String runs(Command command) throws IOException {
     return run(command, false);
   }
 
-  /// A dry run.
+  /// Runs the command as a dry run, and returns its output.
   String plans(Command command) throws IOException {
     return run(command, true);
   }
 
-  /// @return the same, and then the message of the failure
+  /// Runs a command that must fail.
+  ///
+  /// @return the manager's output, followed by the failure message
   public String fails(Command command) {
     Throwable failure = catchThrowable(() -> run(command, false));
     assertThat(failure)
@@ -133,7 +138,8 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
     return String.join("\n", said) + "\n" + failure.getMessage();
   }
 
-  /// Ends the manager when a step begins whose title starts like this.
+  /// Runs the command, and kills the manager at the start of the first step whose title begins with
+  /// `step`.
   void kills(Command command, String step) {
     lastStep = step;
     Throwable failure = catchThrowable(() -> run(command, false));
@@ -142,10 +148,11 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
     assertThat(failure instanceof Killed ? failure : failure.getCause()).isInstanceOf(Killed.class);
   }
 
-  /// Runs a command that may fail, and ends the manager when it has begun this many steps.
+  /// Runs a command that may fail, and kills the manager after it has begun the given number of
+  /// steps.
   ///
-  /// @param steps negative: the manager is not ended
-  /// @return whether the command has succeeded
+  /// @param steps the number of steps, or a negative value to not kill the manager
+  /// @return whether the command succeeded
   boolean tries(Command command, int steps) {
     stepsUntilKill.set(steps);
     Throwable failure = catchThrowable(() -> run(command, false));

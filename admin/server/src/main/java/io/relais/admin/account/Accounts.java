@@ -14,18 +14,19 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
-/// The accounts of the API.
+/// The accounts that can sign in to the API.
 ///
-/// Owner: any thread. The accounts are in the state. Limits: [#WAITING_MAX] sign-ins can wait, and
-/// each address may use a part of them.
+/// Owner: any thread. The accounts are stored in the state. Limits: at most [#WAITING_MAX] sign-ins
+/// can wait, and one address can use only a share of these slots.
 public final class Accounts {
-  /// The first account of a new node.
+  /// The name of the first account on a new node.
   public static final String FIRST = "admin";
 
   public static final String FIRST_PASSWORD = "public";
 
-  /// One address may use half of them. This is more than its maximum number of connections. So
-  /// password guesses from an address cannot block other users behind the same proxy.
+  /// The maximum number of waiting sign-ins. One address may use half of the slots, which is more
+  /// than the connection limit per address. Password guessing therefore cannot block other users
+  /// behind the same proxy.
   private static final int WAITING_MAX = 400;
 
   private static final int PASSWORD_BYTES = 18;
@@ -37,12 +38,12 @@ public final class Accounts {
     }
   }
 
-  /// Stands for the first account until somebody has set its password.
+  /// A placeholder for the first account until its password has been set.
   public static final Stored NEW = new Stored(Role.ADMINISTRATOR, "", Instant.EPOCH);
 
   private final DocumentCollection<Stored> shelf;
 
-  /// When each account last got a password, or was removed.
+  /// The time at which each account's password was last set, or the account was removed.
   private final DocumentCollection<Instant> changes;
 
   private final Passwords passwords;
@@ -54,7 +55,7 @@ public final class Accounts {
     this.passwords = passwords;
   }
 
-  /// Whether nobody has set a password yet.
+  /// Whether no account exists, because nobody has set a password yet.
   public boolean isFresh() {
     return shelf.isEmpty();
   }
@@ -63,7 +64,8 @@ public final class Accounts {
     return shelf.get(username);
   }
 
-  /// Changes with the password, even if the new one is the same. Empty: there is no such account.
+  /// Returns the account's password hash, or an empty string if the account does not exist. The
+  /// hash changes whenever the password is set, even to the same value.
   public String passwordHash(String username) {
     Stored account = shelf.get(username);
     return account == null ? "" : account.passwordHash();
@@ -73,8 +75,8 @@ public final class Accounts {
     return shelf.ids();
   }
 
-  /// @param address of the person who signs in
-  /// @return null if the account does not exist or the password is wrong
+  /// @param address the network address of the person who signs in
+  /// @return the account, or null if it does not exist or the password is wrong
   public @Nullable Stored signIn(String address, String username, String password) {
     if (password.length() > Passwords.LENGTH_MAX) {
       return null;
@@ -89,7 +91,7 @@ public final class Accounts {
       if (!passwords.execute(address, passwordCheck)) {
         throw ApiException.unavailable("The node is stopping");
       }
-      // The queue limits this wait. With a time limit, guesses could keep a user out.
+      // The queue's size bounds this wait. With a timeout, password guessing could lock a user out.
       return passwordCheck.get() ? account : null;
     } catch (InterruptedException unused) {
       Thread.currentThread().interrupt();
@@ -115,13 +117,15 @@ public final class Accounts {
     shelf.put(username, new Stored(role, hash, account.createdAt()));
   }
 
-  /// A change in the future does not count, because a clock was wrong then.
+  /// Whether the account's password was set, or the account removed, after the given time. A change
+  /// with a future timestamp is ignored, because it comes from a wrong clock.
   boolean hasChangedSince(String username, Instant time) {
     Instant changed = changes.get(username);
     return changed != null && changed.isAfter(time) && changed.isBefore(Instant.now());
   }
 
-  /// An account that does not exist becomes an administrator.
+  /// Sets the password hash of an account. If the account does not exist, creates it as an
+  /// administrator.
   void reset(String username, String passwordHash, Instant requestedAt) {
     changes.putLater(username, requestedAt);
     Stored old = shelf.get(username);
@@ -143,7 +147,7 @@ public final class Accounts {
     return shelf.drop(username);
   }
 
-  /// Whether there is no other administrator.
+  /// Whether this account is the only administrator.
   public boolean isLastAdministrator(String username) {
     Stored account = shelf.get(username);
     return account != null

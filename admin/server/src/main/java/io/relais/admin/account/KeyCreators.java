@@ -9,15 +9,15 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Who has created each API key. They are in a collection of their own, so that nodes of earlier
-/// versions can still read the keys.
+/// Records who created each API key. The creators are stored in a separate collection, so that
+/// nodes of earlier versions can still read the keys.
 ///
-/// Owner: any thread. They are in the state.
+/// Owner: any thread. The records are stored in the state.
 public final class KeyCreators {
   public static final String KEY = "key:";
   public static final String ACCOUNT = "account:";
 
-  /// By the ID of a key: its creator, the creator of that, and so on.
+  /// Maps a key ID to its chain of creators: the key's creator, that creator's creator, and so on.
   private final DocumentCollection<String[]> chains;
 
   private final Predicate<String> keyExists;
@@ -27,12 +27,15 @@ public final class KeyCreators {
     this.keyExists = keyExists;
   }
 
-  /// Leaves out keys that are gone, so that a chain does not grow with each rotation.
+  /// Records the creators of a key. Omits deleted keys, so that the chain does not grow with each
+  /// key rotation.
   void note(String id, Caller creator) {
     chains.put(id, chainOf(creator));
   }
 
-  /// @param creator null: the key is removed
+  /// Returns the command that records the creators of a key.
+  ///
+  /// @param creator the creator, or null if the key is being removed
   Command change(String id, @Nullable Caller creator) {
     return chains.change(id, creator == null ? null : chainOf(creator));
   }
@@ -52,7 +55,8 @@ public final class KeyCreators {
     return chain.toArray(String[]::new);
   }
 
-  /// Its own creator first. Empty for a key from before version 1.1.
+  /// Returns the key's chain of creators, starting with its direct creator. The list is empty for a
+  /// key created before version 1.1.
   List<String> of(String id) {
     String[] chain = chains.get(id);
     return chain == null ? List.of() : List.of(chain);

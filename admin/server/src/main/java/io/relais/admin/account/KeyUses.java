@@ -10,9 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// When each API key was last used. Most uses stay in memory, so that reading causes no writes.
+/// Tracks when each API key was last used. Most uses are recorded only in memory, so that read
+/// requests do not cause a write each.
 ///
-/// Owner: any thread. Limits: one entry for each key.
+/// Owner: any thread. Limits: one entry per key.
 final class KeyUses {
   private static final Duration BETWEEN_WRITES = Duration.ofMinutes(10);
 

@@ -28,15 +28,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets the owner of a data directory set a password. The request is a file there, and the node
-/// stores it like any other change. So it works while the node runs, and in a cluster.
+/// Lets the owner of a data directory set an account's password. The request is a file in that
+/// directory, which the node reads and then stores like any other change. A reset therefore works
+/// while the node is running, and in a cluster.
 ///
-/// Owner: the caller of [#apply] before the start, then the thread `relais-password-resets`.
+/// Owner: the caller of [#apply] until [#start] is called, then the thread
+/// `relais-password-resets`.
 public final class PasswordResets implements AutoCloseable {
-  /// Has the first password of `admin`, if the node has made it.
+  /// The file that contains the first password of `admin`, if the node generated that password.
   public static final String FIRST_PASSWORD_FILE = "admin-password";
 
-  /// Says why the last request was refused.
+  /// The file that explains why the last reset request was refused.
   public static final String REFUSAL_FILE = "password-refused";
 
   private static final Logger LOG = LoggerFactory.getLogger(PasswordResets.class);
@@ -67,8 +69,10 @@ public final class PasswordResets implements AutoCloseable {
     this.audit = audit;
   }
 
-  /// @return the file, which the node deletes when it has applied or refused it
-  /// @throws IOException with a sentence
+  /// Writes a password reset request to the data directory.
+  ///
+  /// @return the request file, which the node deletes after it has applied or refused the request
+  /// @throws IOException with a message for the user
   public static Path request(Path data, String account, String password) throws IOException {
     var check = new FieldCheck();
     check.name("The name of the account", account);
@@ -107,7 +111,7 @@ public final class PasswordResets implements AutoCloseable {
     worker.startAfter(POLL_INTERVAL);
   }
 
-  /// Applies the requests that wait, the oldest first.
+  /// Applies the pending requests, oldest first.
   public void apply() {
     try (Stream<Path> files = Files.list(data)) {
       for (Path file : files.filter(path -> path.toString().endsWith(ENDING)).sorted().toList()) {
@@ -125,7 +129,7 @@ public final class PasswordResets implements AutoCloseable {
   }
 
   private void apply(Path file) throws IOException {
-    // Other users may be able to write to the directory.
+    // Check the file's owner, because other users may be able to write to the directory.
     boolean isOwnedByNode =
         Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
             && Files.getOwner(file, LinkOption.NOFOLLOW_LINKS)

@@ -14,18 +14,18 @@ import org.jspecify.annotations.Nullable;
 
 /// All scopes that an API key can have.
 ///
-/// Owner: any thread, after all calls were added.
+/// Owner: any thread, after all endpoints have been added.
 public final class Scopes {
   public static final String METRICS = "metrics:read";
 
   private final Operations operations;
 
-  /// @param operations all calls. They must have been added before the first request
+  /// @param operations all endpoints, which must have been added before the first request
   public Scopes(Operations operations) {
     this.operations = operations;
   }
 
-  /// Each scope with the lowest role that can use it.
+  /// Maps each scope to the lowest role that can use it.
   private Map<String, Role> all() {
     var all = new TreeMap<String, Role>();
     all.put(METRICS, Role.VIEWER);
@@ -42,11 +42,11 @@ public final class Scopes {
     return all;
   }
 
-  /// Checks the scopes of a new key.
+  /// Validates the scopes of a new key.
   ///
-  /// @param given null: it has none
-  /// @param creator creates the key, and can only give it scopes that it has itself
-  /// @return the scopes, sorted and without duplicates; null: none
+  /// @param given the requested scopes, or null for an unscoped key
+  /// @param creator the caller that creates the key. It can grant only scopes that it has itself
+  /// @return the scopes, sorted and without duplicates, or null for an unscoped key
   public @Nullable List<String> checked(
       @Nullable List<String> given, Role role, Caller creator, FieldCheck check) {
     if (given == null) {

@@ -8,15 +8,16 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Slows down attackers who guess passwords. After [#FREE] failures for an account from one
-/// address, each further failure doubles the waiting time. This does not affect other addresses, so
+/// Slows down attackers who guess passwords. After [#FREE_FAILURES] failures for an account from
+/// one address, each further failure doubles the waiting time. Other addresses are not affected, so
 /// an attacker cannot lock out the administrator.
 ///
-/// A running check counts as a failure until it ends, so parallel attempts do not help. Nobody has
-/// to wait for the checks of others.
+/// A password check in progress counts as a failure until it finishes, so parallel attempts gain
+/// nothing. No attempt has to wait here for another attempt's check.
 ///
-/// Owner: its lock. Limits: [#KNOWN_MAX] pairs of account and address with failures. After that,
-/// the oldest is forgotten. [#FREE] running checks for each pair.
+/// Owner: guarded by this object's lock. Limits: failures are tracked for [#KNOWN_MAX] pairs of
+/// account and address, after which the oldest pair is evicted. Each pair can have [#FREE_FAILURES]
+/// checks in progress.
 public final class SignInLimits {
   private static final int FREE = 5;
   private static final int KNOWN_MAX = 10_000;
@@ -29,15 +30,15 @@ public final class SignInLimits {
   private final Map<String, Failures> known = new LinkedHashMap<>();
   private final Map<String, Integer> underWay = new HashMap<>();
 
-  /// @param nowSeconds a clock that never jumps
+  /// @param nowSeconds a monotonic clock
   public SignInLimits(LongSupplier nowSeconds) {
     this.nowSeconds = nowSeconds;
   }
 
   /// @param address the address block of the caller
-  /// @param check returns a result if the password is right, otherwise null
+  /// @param check returns a result if the password is correct, otherwise null
   /// @return the result of the check
-  /// @throws Failure if there were too many failures
+  /// @throws LimitException if there were too many failures
   public <T> @Nullable T attempt(String account, String address, Supplier<@Nullable T> check) {
     String pair = account + '\n' + address;
     begin(pair, nowSeconds.getAsLong());
@@ -78,7 +79,7 @@ public final class SignInLimits {
   private synchronized void failed(String pair, long now) {
     @Nullable Failures before = known.remove(pair);
     int count = before == null || now - before.lastSeconds > FORGOTTEN_SECONDS ? 0 : before.count;
-    known.put(pair, new Failures(count + 1, now)); // as the newest
+    known.put(pair, new Failures(count + 1, now)); // reinserted as the newest entry
     if (known.size() > KNOWN_MAX) {
       known.remove(known.keySet().iterator().next());
     }

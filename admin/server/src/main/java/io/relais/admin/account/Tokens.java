@@ -30,21 +30,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The tokens of sessions, and API keys. Each has 256 random bits. Only its hash is stored.
+/// Manages session tokens and API keys. Each token or key has 256 random bits, and only its hash is
+/// stored.
 ///
-/// A node that reaches no majority of its cluster cannot store a session, but whoever looks for the
-/// reason must be able to sign in. Such a session works on that node only, until the node stops or
-/// the account has another password.
+/// A node without a quorum cannot store a session, but an operator must still be able to sign in to
+/// investigate. Such an unstored session works only on that node, until the node stops or the
+/// account's password changes.
 ///
-/// Owner: any thread. The hashes are in the state. Limits: [BearerTokens#SESSIONS_MAX] sessions for
-/// each account, and as many that are not stored. A new one then ends the oldest.
+/// Owner: any thread. The hashes are stored in the state. Limits: [BearerTokens#SESSIONS_MAX]
+/// stored sessions per account, and the same number of unstored sessions in total. At the limit, a
+/// new session ends the oldest session.
 public final class Tokens {
   private static final Duration LIFE = Duration.ofHours(24);
 
-  /// The life of a session whose user has chosen to stay signed in.
+  /// The lifetime of a session whose user has chosen to stay signed in.
   private static final Duration LONG_LIFE = Duration.ofDays(30);
 
-  /// Long sessions expire last, so without this limit they could crowd out all others.
+  /// The maximum number of long sessions per account. They expire last, so without this limit they
+  /// could crowd out all other sessions.
   private static final int LONG_SESSIONS_MAX = 20;
 
   private static final int KEY_ID_BYTES = 8;
@@ -57,10 +60,10 @@ public final class Tokens {
 
   /// A session that is not stored, so other nodes cannot end it.
   ///
-  /// @param passwordHash of the account when it signed in
+  /// @param passwordHash the account's password hash at the time of the sign-in
   private record UnstoredSession(StoredSession session, String passwordHash) {}
 
-  /// @param scopes null: none
+  /// @param scopes the key's scopes, or null for an unscoped key
   public record StoredKey(
       String name,
       Role role,
@@ -102,13 +105,15 @@ public final class Tokens {
     return token.startsWith(KEY_PREFIX) ? ofKey(token, now) : ofSession(token, now);
   }
 
-  /// @param token or its ID
-  /// @return null if it is of an account or a key
+  /// @param token a token or a token ID
+  /// @return the provider that issued the token, or null if the token belongs to an account or is
+  ///   an API key
   public @Nullable SessionProvider providerOf(String token) {
     return providers.stream().filter(provider -> provider.owns(token)).findFirst().orElse(null);
   }
 
-  /// What people without an account can sign in with; null: nothing.
+  /// Returns the name of the provider through which people without an account can sign in, or null
+  /// if there is none.
   public @Nullable String providerName() {
     return providers.stream()
         .map(SessionProvider::name)
@@ -165,8 +170,9 @@ public final class Tokens {
     return new Caller(Caller.KEY + key.name(), key.role(), "", false, key.expiresAt(), scopes, id);
   }
 
-  /// @param staySignedIn ignored for the first password, and for a session that cannot be stored,
-  ///   because other nodes could not revoke it
+  /// @param staySignedIn whether to open a long session. Ignored for a sign-in with the first
+  ///   password, and for a session that cannot be stored, because other nodes could not revoke that
+  ///   session
   public Session open(
       String account, Accounts.Stored stored, boolean first, boolean staySignedIn, Instant now) {
     String token = BearerTokens.random();
@@ -180,7 +186,8 @@ public final class Tokens {
     } else {
       makeRoom(account, isLong, now);
       sessions.put(id, session);
-      // A change of the password ends only the sessions that are stored before it.
+      // Check again, because a concurrent password change ends only the sessions that were already
+      // stored.
       if (!passwordHash.equals(accounts.passwordHash(account))) {
         sessions.drop(id);
         throw ApiException.unauthorized("The password has just changed; sign in again");
@@ -220,7 +227,7 @@ public final class Tokens {
     }
   }
 
-  /// The account has changed its password by this session, so it is a normal one now.
+  /// Turns a session into a normal session after it has been used to change the account's password.
   public void settle(String tokenId, String account, Instant now) {
     StoredSession before = sessions.get(tokenId);
     Instant renewed = now.plus(LIFE);
@@ -273,7 +280,8 @@ public final class Tokens {
     var stored = new StoredKey(name, role, BearerTokens.hash(key), now, expiresAt, scopes);
     creators.note(id, creator);
     keys.put(id, stored);
-    // Its creator may have been revoked with the keys that were stored until then.
+    // The creating key may have just been revoked, together with only those of its keys that were
+    // already stored.
     if (creator.keyId() != null && key(creator.keyId()) == null) {
       dropKey(id);
       throw ApiException.unauthorized("Your API key has just been removed");
@@ -289,12 +297,12 @@ public final class Tokens {
     return keys.get(id);
   }
 
-  /// See [KeyCreators#of].
+  /// Returns the key's chain of creators. See [KeyCreators#of].
   public List<String> creatorsOf(String id) {
     return creators.of(id);
   }
 
-  /// The keys that go back to a key or an account.
+  /// Returns the IDs of the keys that the given key or account created, directly or indirectly.
   public NavigableSet<String> keysOf(String creator) {
     return keys.ids().stream()
         .filter(id -> creators.of(id).contains(creator))
@@ -313,9 +321,9 @@ public final class Tokens {
     return existed;
   }
 
-  /// The commands that store a key whose hash is given.
+  /// Returns the commands that store an already hashed key.
   ///
-  /// @param key null: removes it
+  /// @param key the key to store, or null to remove the key
   public List<Command> keyChange(String id, @Nullable StoredKey key, Caller creator) {
     return List.of(keys.change(id, key), creators.change(id, key == null ? null : creator));
   }

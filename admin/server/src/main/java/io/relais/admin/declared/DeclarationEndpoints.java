@@ -25,7 +25,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The calls behind `relais ctl apply` and `export`.
+/// The endpoints used by `relais ctl apply` and `export`.
 public final class DeclarationEndpoints {
   private static final String PATH = "/api/v1/declaration";
   private static final int BYTES_MAX = 4 << 20;
@@ -131,7 +131,8 @@ public final class DeclarationEndpoints {
         return sections;
       }
       throw ApiException.badRequest(errorMessage);
-    } catch (JacksonException e) { // its message could quote a secret
+      // do not pass on the exception's message, which could quote a secret
+    } catch (JacksonException e) {
       throw ApiException.badRequest(errorMessage);
     }
   }

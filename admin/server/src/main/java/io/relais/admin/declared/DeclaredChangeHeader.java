@@ -57,8 +57,9 @@ public final class DeclaredChangeHeader {
     };
   }
 
-  /// Settings and API keys are compared before and after the request, so the header can include an
-  /// entry that a concurrent request has changed. Endpoints name the entries of the other sections.
+  /// Returns the current entries of a section. Settings and API keys are compared before and after
+  /// the request, so the header can include an entry that a concurrent request changed. Other
+  /// sections need no snapshot, because their endpoints name the changed entries.
   private Map<String, ?> snapshot(String section) {
     return switch (section) {
       case "configuration" -> settings();
@@ -76,7 +77,7 @@ public final class DeclaredChangeHeader {
     return tokens.keyIds().stream().collect(Collectors.toMap(id -> id, id -> true));
   }
 
-  /// The entries that were added, removed or given another value.
+  /// Returns the entries that were added, removed or changed.
   static Set<String> changedEntries(Map<String, ?> before, Map<String, ?> after) {
     Set<String> changed = new HashSet<>(before.keySet());
     changed.addAll(after.keySet());
@@ -93,7 +94,7 @@ public final class DeclaredChangeHeader {
     }
   }
 
-  /// @return empty if none of the entries is declared
+  /// @return the header value, or an empty string if none of the entries is declared
   static String headerValue(
       String section, Collection<String> changedEntries, Predicate<String> isDeclared) {
     var header = new StringJoiner(", ");

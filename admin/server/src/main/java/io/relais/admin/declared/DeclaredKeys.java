@@ -21,12 +21,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// The section `api-keys`. It is a list, because several keys can have one name.
+/// The `api-keys` section of a declaration. It is a list, because several keys can have the same
+/// name.
 record DeclaredKeys(Tokens tokens, Scopes scopes, Clock clock) implements Declarable {
   private static final String ID = "[0-9a-f]{16}";
   private static final Pattern KEY = Pattern.compile("rk_(" + ID + ")_[\\w-]{32,200}");
 
-  /// @param hash SHA-256 of the whole key
+  /// @param hash the SHA-256 hash of the whole key
   record Entry(
       @Nullable String name,
       @Nullable Role role,

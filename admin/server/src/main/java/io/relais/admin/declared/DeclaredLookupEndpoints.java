@@ -16,16 +16,17 @@ import io.relais.runtime.problem.ApiException;
 import java.util.List;
 import java.util.function.Function;
 
-/// The endpoint that tells which entries are declared. The entries themselves have no field for
-/// this, because clients send them back when they edit them.
+/// The endpoint that reports which entries are declared. The entries themselves have no field for
+/// this, because clients send an entry back when they edit it.
 ///
 /// Owner: any thread. Limits: the size of a request body limits the number of names.
 public record DeclaredLookupEndpoints(DocumentStore store, ConfigurationEndpoints configuration) {
 
   /// Where a declaration keeps one kind of entry.
   ///
-  /// @param listPath of the endpoint that lists this kind. A lookup needs the same role and scope
-  /// @param entriesOf the entries of the section that a name may belong to
+  /// @param listPath the path of the endpoint that lists this kind. A lookup needs the same role
+  ///   and scope as that endpoint
+  /// @param entriesOf maps a name to the entries of the section that it may belong to
   private record Location(
       String listPath, String section, Function<String, List<String>> entriesOf) {}
 

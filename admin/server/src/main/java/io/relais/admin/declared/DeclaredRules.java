@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
 
-/// The section `access-rules`. Their order matters, so the whole list is one entry.
+/// The `access-rules` section of a declaration. The order of the rules matters, so the whole list
+/// is one entry.
 record DeclaredRules(AccessRules rules) implements Declarable {
   @Override
   public String section() {

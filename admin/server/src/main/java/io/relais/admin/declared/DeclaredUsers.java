@@ -20,9 +20,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// The section `users`.
+/// The `users` section of a declaration.
 record DeclaredUsers(Users stored, BuiltInUsers users, Passwords passwords) implements Declarable {
-  private static final int PASSWORDS_MAX = 200; // each run checks them all
+  // every apply checks each plaintext password against its stored hash
+  private static final int PASSWORDS_MAX = 200;
 
   record Entry(
       @Nullable String password,

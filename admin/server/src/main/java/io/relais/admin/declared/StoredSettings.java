@@ -22,7 +22,7 @@ final class StoredSettings {
     maskedValues = configuration.maskedValues();
   }
 
-  /// The value of each entry, including its secrets. Use the values only to compare them.
+  /// Returns the value of each entry, including its secrets. Use the values only for comparison.
   Map<String, JsonNode> valuesByEntry() {
     Map<String, JsonNode> values = new HashMap<>();
     maskedValues.forEach(
@@ -38,7 +38,8 @@ final class StoredSettings {
     return values;
   }
 
-  /// The entries that a setting may belong to: the setting itself and the sections around it.
+  /// Returns the entries that a setting may belong to: the setting itself and its enclosing
+  /// sections.
   List<String> entriesOf(String setting) {
     List<String> entries = new ArrayList<>(List.of(setting));
     // Limits the work for a long name. No entry is nested this deeply.

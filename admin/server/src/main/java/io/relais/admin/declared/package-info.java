@@ -1,4 +1,4 @@
-/// The calls for declarations, and the sections of the kernel.
+/// The endpoints for declarations, and the kernel's sections of a declaration.
 @NullMarked
 package io.relais.admin.declared;
 

@@ -29,7 +29,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// API calls for accounts, keys, access rules and the audit log.
+/// The endpoints for accounts, API keys, access rules and the audit log.
 public final class AccessEndpoints {
   private static final int NAMED_KEYS_MAX = 100;
   private static final String REVOKE = "revokeKeys";
@@ -78,13 +78,13 @@ public final class AccessEndpoints {
             "Change the role or password of an account")
         .takes(Account.class)
         .requiresUnscopedKey()
-        .editsEntries("api-keys") // it can revoke the keys of the account
+        .editsEntries("api-keys") // this endpoint can revoke the account's API keys
         .does(this::changeAccount);
     operations
         .delete("/api/v1/accounts/{username}", Role.ADMINISTRATOR, "Remove an account")
         .query(REVOKE, boolean.class, REVOKE_IS)
         .requiresUnscopedKey()
-        .editsEntries("api-keys") // it can revoke the keys of the account
+        .editsEntries("api-keys") // this endpoint can revoke the account's API keys
         .does(this::dropAccount);
     operations
         .get("/api/v1/keys", Role.ADMINISTRATOR, "List API keys")
@@ -253,7 +253,8 @@ public final class AccessEndpoints {
     return tokens.creatorsOf(id).stream().findFirst().orElse(null);
   }
 
-  /// Revokes the keys of a removed creator, or names them in a header.
+  /// Revokes the API keys that a removed account or key created, if requested. Otherwise, lists
+  /// their IDs in a response header.
   private void settleKeysOf(String creator, boolean revokes, Call call) {
     Set<String> remaining = tokens.keysOf(creator);
     while (revokes && !remaining.isEmpty()) {
@@ -262,7 +263,7 @@ public final class AccessEndpoints {
         tokens.dropKey(id);
         audit.note(call, before, null);
       }
-      remaining = tokens.keysOf(creator); // they may just be creating more
+      remaining = tokens.keysOf(creator); // the revoked keys may have just created more keys
     }
     if (!remaining.isEmpty()) {
       call.exchange()
@@ -334,7 +335,7 @@ public final class AccessEndpoints {
 
   /// Finds out what new rules would change, without applying them.
   ///
-  /// @throws Failure with the field that is wrong
+  /// @throws ApiException if a rule is invalid. The error names the field
   private RulesTried tried(List<Rule> proposedRules, boolean withOffline) {
     var next = new Rules(AccessRules.parse(proposedRules));
     if (!oneTrial.tryAcquire()) {

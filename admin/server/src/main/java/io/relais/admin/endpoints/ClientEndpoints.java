@@ -34,11 +34,12 @@ import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// API calls for clients, their subscriptions and their queues.
+/// The endpoints for clients, their subscriptions and their queues.
 public final class ClientEndpoints {
-  private static final char SEPARATOR = '\0'; // in no client id
+  private static final char SEPARATOR = '\0'; // cannot occur in a client ID
 
-  /// Only the node to which a client is connected knows its address.
+  /// If several nodes list the same client, prefers the entry from the node that the client is
+  /// connected to, because only that node knows the client's address.
   private static final ListOrder<Client> CLIENTS =
       ListOrder.ascending(
           Client::clientId,
@@ -160,8 +161,8 @@ public final class ClientEndpoints {
         .toList();
   }
 
-  /// With `?node=`, this leaves out the clients of other nodes. Offline clients belong to all
-  /// nodes.
+  /// Returns a filter for client IDs that, if the request has `?node=`, excludes clients connected
+  /// to other nodes. Offline clients belong to all nodes.
   static Predicate<String> ofNode(Administration broker, Call call) {
     String requestedNode = call.query("node");
     if (requestedNode == null) {

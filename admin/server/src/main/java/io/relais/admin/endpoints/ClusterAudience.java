@@ -9,13 +9,13 @@ import io.relais.rest.NodeRpc;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Finds out who would get a message, on all nodes.
+/// Finds the subscribers that would receive a message, on all nodes.
 ///
-/// Owner: any thread that may wait. Limits: [Recipients#SESSIONS_MAX] sessions are listed for each
-/// node. The others are only counted.
+/// Owner: any thread; the methods may block. Limits: at most [Recipients#SESSIONS_MAX] sessions are
+/// listed per node. Further sessions are only counted.
 public final class ClusterAudience {
 
-  /// A topic or a filter that may have a mistake.
+  /// A topic or filter that a user entered, which may contain a typo.
   record Typed(String text, boolean isFilter) {}
 
   private final Administration broker;
@@ -33,7 +33,8 @@ public final class ClusterAudience {
     this.nearMisses = rpc.define("near-misses", Typed.class, String[].class, this::nearMissesHere);
   }
 
-  /// Asks only nodes with subscribers. This node adds the stored sessions that they do not cover.
+  /// Returns the recipients of a topic. Queries only the nodes that have subscribers. This node
+  /// adds the stored sessions that their responses do not cover.
   Audience of(String topic) {
     NodeAnswers<Audience> others =
         connected.askEach(broker.subscriptions().otherNodes(topic), topic, NodeRpc.SHORT_TIMEOUT);

@@ -20,14 +20,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// API calls that change a cluster: its members, its leader, and which nodes take clients.
+/// The endpoints that change a cluster: its members, its leader, and which nodes accept clients.
 public final class ClusterEndpoints {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.-]{1,64}");
   private static final Pattern ADDRESS =
       Pattern.compile(
           "(?:\\[(?<six>[0-9A-Fa-f:.]{2,45})]|(?<name>[\\w.-]{1,253})):(?<port>[1-9]\\d{0,4})");
 
-  /// Judged by the text, because any other name can point to another machine later.
+  /// Matches loopback hosts literally, without a DNS lookup, because any other name could later
+  /// resolve to another machine.
   private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|::1");
 
   private static final int PORT_MAX = 65_535 - ClusterSettings.LOG_PORT_OFFSET;

@@ -24,8 +24,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// API calls for devices. Each node may know a part of a device, so a list takes two questions:
-/// which IDs may belong on the page, and what is known about them.
+/// The endpoints for devices. Each node may hold part of the facts about a device, so a list takes
+/// two requests to the nodes: one for the IDs that may belong on the page, and one for the facts
+/// about those IDs.
 public final class DeviceEndpoints {
   enum Only {
     CONNECTED,
@@ -34,12 +35,12 @@ public final class DeviceEndpoints {
     DUPLICATE
   }
 
-  /// @param text that IDs contain, in lower case
+  /// @param text the substring that IDs must contain, in lower case
   record Search(String text, @Nullable Only only, @Nullable String after, int most) {}
 
   record Ids(List<String> ids) {}
 
-  /// @param values how many of each device
+  /// @param values the maximum number of values to return per device
   record Wanted(List<String> ids, int values) {}
 
   record Known(List<DeviceFacts> facts) {}
@@ -87,7 +88,7 @@ public final class DeviceEndpoints {
     Only only = call.choice("only", Only.class);
     String text = Objects.requireNonNullElse(call.query("filter"), "").toLowerCase(Locale.ROOT);
     int limit = call.limit();
-    // Most IDs with a takeover are no duplicates, so look at more of them.
+    // Most IDs with a session takeover are not duplicates, so fetch more candidates.
     int maxIds = only == Only.DUPLICATE ? Call.LIMIT_MAX : limit;
     var search = new Search(text, only, call.cursor(), maxIds + 1);
     NodeAnswers<Ids> idResponses =
@@ -157,7 +158,7 @@ public final class DeviceEndpoints {
     }
   }
 
-  // ---- the part of this node
+  // ---- this node's data
 
   private Ids ownIds(Search search) {
     Predicate<String> idFilter =
@@ -199,7 +200,7 @@ public final class DeviceEndpoints {
     return true;
   }
 
-  // ---- the parts of all nodes
+  // ---- merging the data of all nodes
 
   private NodeAnswers<Known> askAll(Wanted request) {
     return facts
@@ -207,7 +208,8 @@ public final class DeviceEndpoints {
         .with(questions.self(), ownFacts(request));
   }
 
-  /// Sorted by ID. After a restart, only its stored session is left of a device.
+  /// Merges the facts from all nodes, sorted by client ID. Includes devices that have only a stored
+  /// session, which is all that remains of a device after a restart.
   private List<DeviceFacts> joined(List<String> clientIds, NodeAnswers<Known> known) {
     var all = new TreeMap<String, DeviceFacts>();
     clientIds.stream()

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// API calls for dropped messages.
+/// The endpoints for dropped messages.
 public final class DropEndpoints {
   private static final List<Counter> REASONS =
       Arrays.stream(Counter.values()).filter(Counter::isDrop).toList();

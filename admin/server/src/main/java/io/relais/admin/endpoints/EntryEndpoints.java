@@ -24,8 +24,8 @@ import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 
-/// API calls for the forms of bridges, queues, streams, webhooks and listeners. None of them
-/// changes anything: [ConfigurationEndpoints] saves an entry.
+/// The endpoints behind the dashboard's forms for bridges, queues, streams, webhooks and listeners.
+/// They change nothing; [ConfigurationEndpoints] saves an entry.
 public final class EntryEndpoints {
   private static final List<String> SECTIONS =
       List.of("bridges", "queues", "streams", "webhooks", "listeners");
@@ -105,8 +105,9 @@ public final class EntryEndpoints {
             .toList();
   }
 
-  /// A list replaces the default listeners, so it must repeat them. `allow-anonymous` is left out,
-  /// because it must go on following the address.
+  /// Returns the default entries of a list section. A configured list replaces the default
+  /// listeners, so the list must repeat them. `allow-anonymous` is omitted, so that its value
+  /// continues to depend on the bind address.
   private JsonNode defaults(String section) {
     ArrayNode list = Json.MAPPER.createArrayNode();
     if (section.equals("listeners")) {

@@ -12,7 +12,7 @@ import io.relais.rest.Operations;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// API calls that explain what would happen to a PUBLISH, SUBSCRIBE or CONNECT.
+/// The endpoints that explain what would happen to a PUBLISH, SUBSCRIBE or CONNECT.
 public final class ExplainEndpoints {
   private final Explainer explainer;
   private final ClusterAudience audience;

@@ -38,7 +38,8 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// API calls for slow subscribers, counts by topic, filters, stored sessions and delayed messages.
+/// The endpoints for slow subscribers, message counts by topic, topic filters, stored sessions and
+/// delayed messages.
 public final class InsightEndpoints {
   private static final int IN_FLIGHT_MAX = 65_535;
   private static final String BY_LATENCY = "latency";
@@ -173,7 +174,8 @@ public final class InsightEndpoints {
   private void forgetSlow(Call call) {
     forgetSlowHere();
     var unused =
-        forgetSlow.askOthers(true, NodeRpc.LONG_TIMEOUT); // the list names nodes that are missing
+        // ignore unreachable nodes, because the list of slow subscribers reports them
+        forgetSlow.askOthers(true, NodeRpc.LONG_TIMEOUT);
     audit.note(call, null, null);
   }
 

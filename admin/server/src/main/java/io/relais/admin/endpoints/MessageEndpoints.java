@@ -46,12 +46,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// API calls to publish and subscribe, and for retained messages.
+/// The endpoints for publishing, subscribing and retained messages.
 public final class MessageEndpoints {
   private static final int WAITING_MAX = 1_000;
   private static final long WAITING_BYTES_MAX = 8 << 20;
 
-  /// The limit for all streams together.
+  /// The maximum total size of the messages waiting in all event streams.
   private static final long ALL_WAITING_BYTES_MAX = 128 << 20;
 
   private static final int RETAINED_AT_ONCE = 1_000;
@@ -205,7 +205,7 @@ public final class MessageEndpoints {
     return properties.build();
   }
 
-  /// Checks that MQTT allows this text.
+  /// Checks that the string is valid in MQTT.
   private static void text(String field, String text, FieldCheck check) {
     check.require(text.indexOf('\0') < 0, field, "contains the character U+0000");
     check.require(
@@ -214,7 +214,7 @@ public final class MessageEndpoints {
 
   // ---- subscribing
 
-  /// The messages that wait for a stream.
+  /// The buffer of messages that are waiting to be sent on one event stream.
   private static final class Stream implements Tap {
     final EventStream.Slots places;
     final BlockingQueue<Message> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
@@ -238,7 +238,7 @@ public final class MessageEndpoints {
       }
     }
 
-    /// @return null if no message came for a while
+    /// @return the next message, or null if none arrived within the poll interval
     @Nullable Message next() throws InterruptedException {
       Message next = waiting.poll(EventStream.POLL_INTERVAL_NANOS, TimeUnit.NANOSECONDS);
       if (next != null) {
@@ -302,7 +302,7 @@ public final class MessageEndpoints {
     }
   }
 
-  /// @param retainedAt null: it has just arrived
+  /// @param retainedAt when the retained message was stored, or null for a live message
   private io.relais.api.Message told(
       Message message,
       @Nullable Instant retainedAt,
@@ -376,8 +376,8 @@ public final class MessageEndpoints {
     return broker.messages().publish(Message.of(topic, new byte[0], 1, true));
   }
 
-  /// Works in the order of topics, page by page. So it also removes messages that are retained on
-  /// later topics in the meantime.
+  /// Removes the matching retained messages page by page, in topic order. A message that is
+  /// retained in the meantime is therefore also removed, if its topic is on a later page.
   private long dropAllRetained(String filter) {
     long removed = 0;
     String after = null;

@@ -22,9 +22,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 
-/// API calls for current and past metrics.
+/// The endpoints for current and past metrics.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread; the methods may block.
 public final class MetricsEndpoints {
   private static final int NAMES_MAX = 20;
   private static final String USUAL = "messagesReceived,messagesSent";
@@ -70,7 +70,7 @@ public final class MetricsEndpoints {
         .does(this::live);
   }
 
-  /// @param node null: the whole cluster
+  /// @param node the node whose metrics to return, or null for the whole cluster
   private Overview current(Overview local, @Nullable String node) {
     if (node == null) {
       return ofCluster(local);
@@ -82,7 +82,8 @@ public final class MetricsEndpoints {
     }
   }
 
-  /// Asks the other nodes once for each measurement, no matter how many callers there are.
+  /// Returns the totals of the cluster. Queries the other nodes once per sample, regardless of the
+  /// number of callers.
   private synchronized Overview ofCluster(Overview local) {
     if (sum == null
         || !sum.time().equals(local.time()) && local.uptimeSeconds() >= sum.uptimeSeconds()) {

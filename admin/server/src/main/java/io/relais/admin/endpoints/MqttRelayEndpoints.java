@@ -22,12 +22,12 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Carries MQTT over WebSocket through the admin port, for pages of the dashboard that cannot reach
-/// a listener's own port. The listener treats the client like any other, except that the client
-/// needs a user name and never counts as local.
+/// Relays MQTT over WebSocket through the admin port, for dashboard pages that cannot reach a
+/// listener's own port. The listener treats the client like any other, except that the client needs
+/// a user name and never counts as local.
 ///
-/// Owner: each connection has a virtual thread. Limits: [#CONNECTIONS_MAX], and those of the
-/// listener.
+/// Owner: each connection runs on its own virtual thread. Limits: [#CONNECTIONS_MAX] connections,
+/// and the limits of the listener.
 public final class MqttRelayEndpoints {
   private static final int CONNECTIONS_MAX = 200;
 
@@ -99,7 +99,8 @@ public final class MqttRelayEndpoints {
                         .formatted(name == null ? "" : " '" + name + "'")));
   }
 
-  /// Leaves out the caller's token, and all headers that could name another client address.
+  /// Builds the WebSocket upgrade request for the listener. It omits the caller's token, and all
+  /// headers that could claim another client address.
   private static String upgradeRequest(OpenListener listener, Headers headers) {
     return String.join(
         "\r\n",

@@ -10,7 +10,7 @@ import io.relais.rest.Operations;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// API calls for nodes and their listeners.
+/// The endpoints for nodes and their listeners.
 public final class NodeEndpoints {
   private final Members members;
   private final Supplier<List<Listener>> listeners;

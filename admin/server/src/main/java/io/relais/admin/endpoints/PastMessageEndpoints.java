@@ -21,7 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// API calls for recent messages.
+/// The endpoints for recent messages.
 public final class PastMessageEndpoints {
   private static final Pattern ID = Pattern.compile("\\d+-\\d+-(.+)");
 
@@ -87,7 +87,8 @@ public final class PastMessageEndpoints {
     return told(found.getFirst(), true);
   }
 
-  /// These IDs are sorted by time. In a cluster, they end with the name of the node.
+  /// Returns the ID of a traced message. The IDs sort by time. In a cluster, they end with the node
+  /// name.
   private String id(MessageTrace trace) {
     String node = questions.nameInCluster();
     return "%016d-%03d%s".formatted(trace.micros(), trace.loop(), node == null ? "" : "-" + node);

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// API calls for plugins.
+/// The endpoint that lists plugins.
 public final class PluginEndpoints {
   private final Node node;
 

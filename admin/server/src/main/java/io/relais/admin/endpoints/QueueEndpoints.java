@@ -112,7 +112,8 @@ public final class QueueEndpoints {
         status.consumers());
   }
 
-  /// Each node has a copy of the stream, and its own consumers.
+  /// Merges two nodes' reports of a stream. Each node has a copy of the stream, so the newer copy
+  /// is used. Each node has its own consumers, so they are added up.
   private static ReplayStream sum(ReplayStream left, ReplayStream right) {
     ReplayStream newer = left.nextOffset() < right.nextOffset() ? right : left;
     return new ReplayStream(

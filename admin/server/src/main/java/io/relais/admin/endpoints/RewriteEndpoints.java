@@ -9,7 +9,7 @@ import io.relais.rest.Operations;
 import java.util.Arrays;
 import java.util.List;
 
-/// API calls for the rules that rewrite topics.
+/// The endpoints for topic rewrite rules.
 public final class RewriteEndpoints {
   private final RewriteRules rewriting;
   private final AuditLog audit;

@@ -22,12 +22,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Finds out what new access rules would change for connected clients, their subscriptions, and
-/// recent messages. It asks the old and the new rules in the same way as the broker. It skips
+/// recent messages. It evaluates the old and the new rules in the same way as the broker. It skips
 /// clients whose rules came with their login.
 ///
-/// Owner: the virtual thread of a call. Limits: [#SUBSCRIPTIONS_MAX] subscriptions and as many
-/// clients, [#PUBLISHES_MAX] messages, [#CHANGES_MAX] changes of which messages may use half, and
-/// [#TIMEOUT_NANOS]. It asks a loop for [#CLIENTS_AT_ONCE] clients at a time.
+/// Owner: the virtual thread of a request. Limits: [#SUBSCRIPTIONS_MAX] subscriptions and the same
+/// number of clients, [#PUBLISHES_MAX] messages, [#CHANGES_MAX] changes (at most half of them for
+/// messages), and a timeout of [#TIMEOUT_NANOS]. Each query to a loop covers at most
+/// [#CLIENTS_AT_ONCE] clients.
 final class RulesTrial {
   private static final int SUBSCRIPTIONS_MAX = 100_000;
   private static final int PUBLISHES_MAX = 10_000;
@@ -36,12 +37,12 @@ final class RulesTrial {
   private static final int CLIENTS_AT_ONCE = 500;
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// The address of disconnected clients. No rule applies to it.
+  /// The placeholder address of offline clients. No rule matches this address.
   private static final InetSocketAddress NOWHERE = InetSocketAddress.createUnresolved("", 0);
 
   /// The decision of a set of rules.
   ///
-  /// @param rule the index of the rule that decided; null: none
+  /// @param rule the index of the rule that decided, or null if no rule did
   private record Finding(String verdict, @Nullable Integer rule) {
     static Finding of(String verdict, int index) {
       return new Finding(verdict, index < 0 ? null : index);
@@ -59,10 +60,10 @@ final class RulesTrial {
   private int checkedPublishes;
   private boolean truncated;
 
-  /// @param withOffline whether to check offline clients. In a cluster, only one node does
+  /// @param withOffline whether to check offline clients. In a cluster, only one node checks them
   RulesTrial(Administration broker, boolean withOffline, Rules before, Rules after) {
     this.withOffline = withOffline;
-    // The node that asks must get the answer in time.
+    // When another node requested the trial, finish well before that node's request times out.
     this.timeoutNanos = withOffline ? TIMEOUT_NANOS : NodeRpc.LONG_TIMEOUT.toNanos() / 2;
     this.broker = broker;
     this.before = before;
@@ -76,7 +77,8 @@ final class RulesTrial {
         checkedSubscriptions, checkedPublishes, truncated, List.copyOf(changes), null);
   }
 
-  /// Records that there is more than the limits allow.
+  /// Whether the limit on changes or the timeout has been reached. If so, marks the result as
+  /// truncated.
   private boolean isFull(int changesMax) {
     boolean full = changes.size() >= changesMax || System.nanoTime() - startNanos >= timeoutNanos;
     truncated |= full;
@@ -155,11 +157,11 @@ final class RulesTrial {
     } while (ids.size() == IDS_AT_ONCE && clients < SUBSCRIPTIONS_MAX);
   }
 
-  /// @return whether there is room for more
+  /// @return false if a limit has been reached and the trial must stop
   private boolean checkClient(ClientSubscriptions found) {
     Client known = found.client();
     if (known == null && (!withOffline || broker.clients().nodeOf(found.clientId()) != null)) {
-      return true; // another node checks it
+      return true; // another node checks this client
     }
     Client client =
         known != null

@@ -21,10 +21,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 
-/// API calls to sign in and out.
+/// The endpoints for signing in and out.
 public final class SessionEndpoints {
-  /// How long the first password works. Some proxies on this machine look like a local user, so
-  /// strangers could otherwise use it forever.
+  /// How long the first password works after startup. Requests through some proxies on this machine
+  /// appear to be local, so without this limit, remote users could use the password indefinitely.
   private static final long KNOWN_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private final Accounts accounts;
@@ -118,7 +118,8 @@ public final class SessionEndpoints {
     return tokens.open(username, account, first, Boolean.TRUE.equals(given.staySignedIn()), now);
   }
 
-  /// Failures count for one password, so a new one works at once.
+  /// Returns the key under which failed sign-ins are counted. The key includes the password hash,
+  /// so a new password works immediately.
   private String guessed(String username) {
     return username + '\n' + accounts.passwordHash(username);
   }

@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// API calls for backups.
+/// The endpoints for backups.
 public final class StoreEndpoints {
   private static final int PASSPHRASE_MIN = 12;
 
@@ -68,7 +68,8 @@ public final class StoreEndpoints {
     exchange.getResponseBody().close();
   }
 
-  /// Starts the answer with its first byte. Until then, an error can still be reported.
+  /// Delays the response headers until the first byte is written, so that an error can still be
+  /// reported until then.
   private static final class Late extends OutputStream {
     private final Exchange exchange;
     private @Nullable OutputStream out;

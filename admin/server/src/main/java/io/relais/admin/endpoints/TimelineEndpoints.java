@@ -21,8 +21,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/// API calls for the packets of a client: past ones, and new ones as a stream. All nodes are asked,
-/// because a client can move from one to another.
+/// The endpoints for a client's packets: a list of past packets, and a live stream of new packets.
+/// They query all nodes, because a client can move from one node to another.
 public final class TimelineEndpoints {
   static final int PAYLOAD_BYTES_MAX = 65_536;
 
@@ -70,7 +70,8 @@ public final class TimelineEndpoints {
         call);
   }
 
-  /// These IDs are sorted by time. The entries of one connection never have the same time.
+  /// Returns an ID that sorts entries by time. Two entries of one connection never have the same
+  /// time.
   private static String id(TimelineEntry entry) {
     return "%019d %s %s"
         .formatted(
@@ -93,7 +94,7 @@ public final class TimelineEndpoints {
 
   private void send(Call call, RemoteWatches.Fetch fetch, WaitingEntries waiting)
       throws IOException, InterruptedException {
-    // All nodes watch before the stream begins.
+    // Make all nodes start watching the client before the stream begins.
     NodeAnswers<RemoteWatches.Batch> others = elsewhere.askOthers(fetch, NodeRpc.LONG_TIMEOUT);
     long droppedElsewhere = 0;
     try (EventStream events = EventStream.begin(call, "watching")) {
@@ -113,7 +114,7 @@ public final class TimelineEndpoints {
     }
   }
 
-  /// Sends the entries of this node until it is time to ask the others again.
+  /// Sends this node's entries until it is time to poll the other nodes again.
   private void sendOwn(EventStream events, int payloadBytes, WaitingEntries waiting)
       throws IOException, InterruptedException {
     long endNanos = System.nanoTime() + FETCH_NANOS;

@@ -26,7 +26,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// API calls for traces.
+/// The endpoints for traces.
 public final class TraceEndpoints {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,63}");
   private static final int SECONDS = 300;
@@ -184,7 +184,7 @@ public final class TraceEndpoints {
     if (nodes.isEmpty()) {
       throw notFound(call);
     }
-    audit.note(call, null, null); // it may hold what clients said to each other
+    audit.note(call, null, null); // audited, because a trace may contain the clients' messages
     Exchange exchange = call.exchange();
     exchange
         .getResponseHeaders()

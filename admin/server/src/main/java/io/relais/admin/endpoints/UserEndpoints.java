@@ -44,7 +44,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// API calls for MQTT users with passwords.
+/// The endpoints for MQTT users with passwords.
 public final class UserEndpoints {
   private static final String NO_VERIFIERS = "SCRAM cannot be used: " + Store.NOT_FINALIZED;
 
@@ -177,7 +177,7 @@ public final class UserEndpoints {
     }
   }
 
-  /// @return the groups in their order, without duplicates
+  /// @return the groups in their original order, without duplicates
   private static @Nullable List<String> groups(@Nullable List<String> given, FieldCheck check) {
     if (given == null) {
       return null;
@@ -251,7 +251,8 @@ public final class UserEndpoints {
     return scram ? Passwords.hash(password, true) : users.algorithm().hash(password);
   }
 
-  /// Nodes of the version before cannot check a verifier, so they would refuse its user.
+  /// Whether the cluster format allows SCRAM verifiers. Nodes of the previous version cannot check
+  /// a verifier, so they would reject the user.
   private boolean allowsVerifiers() {
     return broker.store().format() >= ClusterFormats.SECOND;
   }
@@ -277,7 +278,7 @@ public final class UserEndpoints {
 
   // ---- import
 
-  /// How many passwords an import may contain that are not hashed yet. Hashing takes time.
+  /// The maximum number of plaintext passwords in an import, because hashing is slow.
   private static final int HASHED_MAX = 1_000;
 
   private static final int NAMES_NOTED_MAX = 100;
@@ -315,7 +316,8 @@ public final class UserEndpoints {
         call, take(call, lines, users.namesInFile(), replace, dryRun, call.flag("scram")), dryRun);
   }
 
-  /// The file decides as long as it is configured, so its passwords replace those in the store.
+  /// Copies the users of the password file to the store. The file takes precedence while it is
+  /// configured, so its passwords replace the stored passwords.
   private UsersImported copyToStore(Call call) {
     List<UserFile.Line> lines = new ArrayList<>();
     users
@@ -389,7 +391,7 @@ public final class UserEndpoints {
             : "is '" + requested + "', but must be csv, json or mosquitto");
   }
 
-  /// A user that was sent to the state.
+  /// A user whose command has been submitted to the store.
   private record Sent(
       UserFile.Line line, String username, boolean isNew, CompletableFuture<Outcome> answer) {}
 
@@ -403,7 +405,8 @@ public final class UserEndpoints {
     var report = new Report();
     TenantMembers.GroupChanges tenants = groupChanges(call);
     Map<String, Integer> seen = new HashMap<>();
-    List<Sent> sent = new ArrayList<>(); // together they cost few waits for the disk
+    // submit all before waiting, so that they share a few disk syncs
+    List<Sent> sent = new ArrayList<>();
     for (UserFile.Line line : lines) {
       ImportedUser user = line.user();
       String username = user.username();
@@ -442,7 +445,8 @@ public final class UserEndpoints {
         } else {
           (submission.isNew ? report.added : report.replaced).add(submission.username);
         }
-      } catch (ApiException e) { // of the store; lines before this one were stored, so report them
+        // a store error; earlier lines are already stored, so still return the report
+      } catch (ApiException e) {
         report.refuse(submission.line, "could not be stored: " + e.getMessage());
       }
     }
@@ -462,7 +466,7 @@ public final class UserEndpoints {
             : new Command.ChangeUser(username, null, hash, groups));
   }
 
-  /// Why a line is refused, or null.
+  /// Returns the reason why a line is refused, or null if the line is valid.
   private static @Nullable String problem(UserFile.Line line, ImportedUser user) {
     if (line.problem() != null) {
       return line.problem();

@@ -21,8 +21,8 @@ final class UserFile {
 
   /// The format of the file.
   enum Format {
-    /// CSV with a header of `username`, `password`, and optional `groups`, which are separated by
-    /// `;`. Other columns, and what stands above the header, are ignored.
+    /// CSV with a header that has the columns `username`, `password` and, optionally, `groups`.
+    /// Groups are separated by `;`. Other columns, and any lines above the header, are ignored.
     CSV,
     /// A JSON array of [ImportedUser].
     JSON,
@@ -34,9 +34,9 @@ final class UserFile {
     }
   }
 
-  /// @param line the line number, from 1
-  /// @param user contains only the name if the line is wrong
-  /// @param problem null: none was found yet
+  /// @param line the line number, starting at 1
+  /// @param user the user, with only the name if the line is invalid
+  /// @param problem why the line is invalid, or null if no problem has been found yet
   record Line(int line, ImportedUser user, @Nullable String problem) {
     static Line wrong(int line, @Nullable String username, String problem) {
       return new Line(line, new ImportedUser(username, null, null, null), problem);
@@ -47,7 +47,7 @@ final class UserFile {
 
   private UserFile() {}
 
-  /// @throws Failure if the file has another format or encoding, or is too long
+  /// @throws ApiException if the file has the wrong format or encoding, or is too long
   static List<Line> read(byte[] content, Format format) {
     String text;
     try {
@@ -104,7 +104,7 @@ final class UserFile {
     JsonNode all;
     try {
       all = Json.MAPPER.readTree(text);
-    } catch (JacksonException e) { // its message quotes the text
+    } catch (JacksonException e) { // do not pass on the exception's message, which quotes the input
       throw ApiException.invalid(
           "body",
           e.getLocation() == null
@@ -125,7 +125,8 @@ final class UserFile {
             user == null
                 ? Line.wrong(number, null, "is not an object")
                 : new Line(number, user, null));
-      } catch (JacksonException e) { // its message quotes the text
+        // do not pass on the exception's message, which quotes the input
+      } catch (JacksonException e) {
         JsonNode name = element.get("username");
         add(
             Line.wrong(
@@ -140,7 +141,7 @@ final class UserFile {
 
   private static final int HEADER_LINE_MAX = 20;
 
-  /// The header shows which separator the file has.
+  /// Reads CSV, and detects the separator from the header.
   private void csv(String text) {
     for (char separator : ",;\t|".toCharArray()) {
       var reader = new CsvReader(text, separator);
@@ -175,7 +176,7 @@ final class UserFile {
     for (List<String> cells = reader.next(); cells != null; cells = reader.next()) {
       int line = reader.line();
       if (width(cells) == 0 || cells.stream().map(UserFile::column).toList().equals(columns)) {
-        continue; // empty, or the header once more, as in files that were joined
+        continue; // an empty row, or a repeated header, as in concatenated files
       }
       String given = cell(cells, columns, "username");
       String username = given == null ? null : given.strip();
@@ -200,7 +201,7 @@ final class UserFile {
     }
   }
 
-  /// The number of cells without the empty ones at the end.
+  /// Returns the number of cells, not counting trailing blank cells.
   private static int width(List<String> cells) {
     int width = cells.size();
     while (width > 0 && cells.get(width - 1).isBlank()) {

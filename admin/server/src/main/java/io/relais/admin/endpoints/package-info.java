@@ -1,4 +1,4 @@
-/// The calls of the API, by subject.
+/// The endpoints of the REST API, grouped by subject.
 @NullMarked
 package io.relais.admin.endpoints;
 

@@ -10,9 +10,9 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// The metrics of a node's disk and certificates.
+/// The metrics for a node's disk and certificates.
 ///
-/// @param https that of the dashboard
+/// @param https the TLS configuration of the admin listener, or null if it does not use TLS
 public record MachineMeters(Node node, @Nullable ServerTls https) {
   public void measure(Meters meters) {
     Path data = node.data();

@@ -15,11 +15,13 @@ import java.util.function.BinaryOperator;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
-/// The counters and gauges of a node, by their names in the API.
+/// The counters and gauges of a node, keyed by their names in the API.
 ///
-/// Owner: any thread for counters; the thread that reads them every second for gauges.
+/// Owner: any thread may read the counters. Only the thread that samples every second reads the
+/// gauges.
 public final class Measures {
-  /// Gauges that cannot be added up: sizes of the data that all nodes share, times and percentages.
+  /// The gauges that cannot be summed across nodes: sizes of the data that all nodes share,
+  /// durations and percentages.
   private static final Set<String> NOT_ADDED =
       Set.of(
           "sessionsKept",
@@ -84,7 +86,7 @@ public final class Measures {
     gauges.put("threads", ManagementFactory.getThreadMXBean()::getThreadCount);
   }
 
-  /// How the values of two nodes become one.
+  /// Returns the function that merges the values of a gauge from two nodes.
   static BinaryOperator<Double> ofCluster(String name) {
     return NOT_ADDED.contains(name) ? Math::max : Double::sum;
   }

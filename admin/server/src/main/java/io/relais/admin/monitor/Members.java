@@ -23,16 +23,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
-/// The nodes of the cluster, for operators. Each node answers questions about itself. How far it is
-/// behind follows from the answers of all nodes.
+/// Describes the nodes of the cluster for operators. Each node reports its own status, and its lag
+/// is computed from the reports of all nodes.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread; the methods may block.
 public final class Members implements MetricsSampler.Watcher {
   public static final String READY = "ready";
 
-  /// What a node tells the others about itself.
+  /// The status that a node reports to the other nodes.
   ///
-  /// @param committed the index of the last entry of the log that a majority has, as far as the
+  /// @param committed the index of the last log entry that a majority has stored, as far as the
   ///   node knows
   /// @param applied the index of the last entry that the node has applied
   private record NodeReport(
@@ -61,7 +61,7 @@ public final class Members implements MetricsSampler.Watcher {
 
   /// @param address the address of the API
   /// @param ready whether all listeners are open
-  /// @param data null: the store is in memory
+  /// @param data the data directory, or null if the store is in memory
   public Members(
       Administration broker,
       String version,
@@ -76,7 +76,8 @@ public final class Members implements MetricsSampler.Watcher {
     broker.store().tellAbout(() -> Json.MAPPER.writeValueAsString(own()));
   }
 
-  /// [#READY], `draining`, `no-quorum`, or `starting`, also for a node that must catch up again.
+  /// Returns [#READY], `draining`, `no-quorum` or `starting`. A node that has fallen behind and
+  /// must catch up also reports `starting`.
   public String state() {
     if (broker.store().isDraining()) {
       return "draining";
@@ -132,7 +133,7 @@ public final class Members implements MetricsSampler.Watcher {
     return nodes;
   }
 
-  /// Asks all nodes at the same time.
+  /// Requests the reports of all nodes in parallel.
   private Map<String, @Nullable NodeReport> ask(String self, ClusterView cluster) {
     var names = new TreeSet<>(cluster.addresses().keySet());
     names.addAll(cluster.members());
@@ -149,14 +150,15 @@ public final class Members implements MetricsSampler.Watcher {
     return reports;
   }
 
-  /// @return null if the node does not answer
+  /// @return the node's report, or null if the node does not respond
   private @Nullable NodeReport about(String other) {
     try {
       String text = broker.store().about(other);
       return text.isEmpty()
           ? NodeReport.STARTING
           : NodeRpc.reader().forType(NodeReport.class).readValue(text);
-    } catch (IOException | JacksonException e) { // `gone` tells the operator
+      // no need to log this, because the operator sees the node as `gone`
+    } catch (IOException | JacksonException e) {
       return null;
     }
   }
@@ -167,8 +169,8 @@ public final class Members implements MetricsSampler.Watcher {
         : cluster.members().contains(name) ? "follower" : "learner";
   }
 
-  /// @param report null: the node does not answer
-  /// @param newest the highest `committed` of all nodes
+  /// @param report the node's report, or null if the node does not respond
+  /// @param newest the highest `committed` index of all nodes
   private Node node(
       String name,
       String role,

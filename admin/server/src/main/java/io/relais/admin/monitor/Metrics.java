@@ -36,7 +36,7 @@ public final class Metrics {
   private final ReportedMeters reported;
   private final List<TimeCounts> ackTimes;
 
-  /// @param features reports their metrics
+  /// @param features reports the metrics of the features
   public Metrics(Administration broker, Consumer<Meters> features, String version) {
     reported = new ReportedMeters(registry, features);
     ackTimes = broker.measurements().ackTimes();
@@ -220,13 +220,14 @@ public final class Metrics {
     return registry.getMeters();
   }
 
-  /// In Prometheus' text format.
+  /// Returns all metrics in the Prometheus text format.
   public String scrape() {
     reported.refresh();
     return registry.scrape() + ackHistogram();
   }
 
-  /// Micrometer has no histogram for counts that somebody else keeps.
+  /// Formats the histogram of acknowledgement times by hand, because Micrometer has no histogram
+  /// for bucket counts that are maintained elsewhere.
   private String ackHistogram() {
     long[] counts = new long[TimeCounts.COUNTS];
     ackTimes.forEach(times -> times.addTo(counts));

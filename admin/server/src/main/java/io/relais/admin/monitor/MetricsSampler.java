@@ -14,10 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
-/// Measures the node every second, and stores past values.
+/// Samples the node's metrics every second, and keeps their history.
 ///
-/// Owner: its thread measures, any thread may read. Limits: an hour with a value every 5 s, and a
-/// day with a value every minute.
+/// Owner: the sampler's thread takes the samples, and any thread may read them. Limits: one hour of
+/// history at 5 s resolution, and one day at one-minute resolution.
 public final class MetricsSampler implements AutoCloseable {
 
   private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -26,7 +26,7 @@ public final class MetricsSampler implements AutoCloseable {
   static final int FINE_HOURS = 1;
   static final int COARSE_HOURS = 24;
 
-  /// The period for rates.
+  /// The period over which rates are averaged.
   private static final int RATE_SECONDS = 5;
 
   /// The counters at one moment.
@@ -43,7 +43,7 @@ public final class MetricsSampler implements AutoCloseable {
   private final List<Watcher> watchers;
   private final RingBuffer fine;
   private final RingBuffer coarse;
-  private final CounterSample[] looks = new CounterSample[COARSE_SECONDS + 1]; // the newest first
+  private final CounterSample[] looks = new CounterSample[COARSE_SECONDS + 1]; // newest first
   private final long startNanos;
   private final Clock clock;
   private final Worker worker = Worker.platform("pulse", this::sample);
@@ -72,7 +72,8 @@ public final class MetricsSampler implements AutoCloseable {
     worker.startAfter(PERIOD);
   }
 
-  /// Keeps a fixed rate, but makes up for one missed measurement at most.
+  /// Takes a sample and returns the delay until the next one. Keeps a fixed rate, but catches up on
+  /// at most one missed sample.
   private Duration sample() {
     Overview now = beat();
     watchers.forEach(watcher -> watcher.onSample(now));
@@ -152,7 +153,7 @@ public final class MetricsSampler implements AutoCloseable {
     return latest;
   }
 
-  /// Waits for the next measurement.
+  /// Blocks until there is a newer sample than `seen`, and returns it.
   public synchronized Overview after(Overview seen) throws InterruptedException {
     while (latest == seen) {
       wait();
@@ -164,10 +165,10 @@ public final class MetricsSampler implements AutoCloseable {
     return names;
   }
 
-  /// Returns past values of a series. Uses the fine ones if they go back far enough, otherwise the
-  /// coarse ones.
+  /// Passes the past values of a series to the visitor. Uses the fine resolution if it reaches back
+  /// far enough, otherwise the coarse resolution.
   ///
-  /// @return the seconds between two values
+  /// @return the interval between values, in seconds
   public synchronized int history(
       String name, long fromMillis, long toMillis, RingBuffer.Visitor visitor) {
     long fineFrom = latest.time().toEpochMilli() - TimeUnit.HOURS.toMillis(FINE_HOURS);

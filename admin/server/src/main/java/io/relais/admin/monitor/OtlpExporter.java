@@ -28,10 +28,10 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Sends all metrics to an OpenTelemetry collector, as JSON over HTTP. A failed request is not
-/// repeated, because the next one contains the new totals.
+/// Sends all metrics to an OpenTelemetry collector over HTTP, as JSON or Protobuf. A failed request
+/// is not retried, because the next request contains the new totals.
 ///
-/// Owner: its thread. Limits: one request at a time, for up to [#TIMEOUT].
+/// Owner: the exporter's thread. Limits: one request at a time, with a timeout of [#TIMEOUT].
 public final class OtlpExporter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OtlpExporter.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -75,7 +75,7 @@ public final class OtlpExporter implements AutoCloseable {
     return settings.interval();
   }
 
-  /// @return what went wrong, or null
+  /// @return a description of the failure, or null on success
   private @Nullable String post(ObjectNode content, boolean asJson) throws InterruptedException {
     try {
       HttpRequest.Builder request =
@@ -125,7 +125,8 @@ public final class OtlpExporter implements AutoCloseable {
     scope.putObject("scope").put("name", "io.relais").put("version", version);
     ArrayNode metrics = scope.putArray("metrics");
     String now = nanos(clock.instant());
-    Map<String, ArrayNode> points = new LinkedHashMap<>(); // of a metric, one for each of its tags
+    // the data points of each metric, one per combination of tags
+    Map<String, ArrayNode> points = new LinkedHashMap<>();
     for (Meter meter : source.current()) {
       for (Measurement measurement : meter.measure()) {
         point(meter, measurement, now, metrics, points);
@@ -170,7 +171,8 @@ public final class OtlpExporter implements AutoCloseable {
 
   private static String nanos(Instant time) {
     return Long.toString(
-        TimeUnit.SECONDS.toNanos(time.getEpochSecond()) + time.getNano()); // 64 bits are text
+        // OTLP JSON encodes 64-bit integers as strings
+        TimeUnit.SECONDS.toNanos(time.getEpochSecond()) + time.getNano());
   }
 
   @Override

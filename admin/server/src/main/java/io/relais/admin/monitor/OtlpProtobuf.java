@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/// Writes the JSON form of an OTLP request as Protobuf. It knows the fields that [OtlpExporter]
+/// Converts an OTLP request from JSON to Protobuf. Supports only the fields that [OtlpExporter]
 /// uses.
 final class OtlpProtobuf {
   private static final int FIXED_64 = 1;

@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Where metrics are sent.
+/// The settings for sending metrics to an OpenTelemetry collector.
 ///
-/// @param headers of each request
+/// @param headers the HTTP headers to add to each request
 public record OtlpSettings(
     URI url, Duration interval, Map<String, String> headers, OtlpConfiguration.Encoding encoding) {
   public OtlpSettings {
@@ -18,7 +18,8 @@ public record OtlpSettings(
 
   @Override
   public String toString() {
-    return "OtlpSettings[" + WebService.shown(url) + "]"; // headers may hold a token
+    // omits the headers, which may contain a token
+    return "OtlpSettings[" + WebService.shown(url) + "]";
   }
 
   public static OtlpSettings of(OtlpConfiguration otlp) {

@@ -8,15 +8,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/// Estimates how long the first message of each queue has waited. Entries have no time, so this
-/// notes how far each queue has come at each look. What was there at the first look counts from
-/// then.
+/// Estimates how long the first message of each queue has waited. Queue entries have no timestamp,
+/// so this class records each queue's next sequence number whenever it samples the queues. Messages
+/// that were already queued at the first sample are counted from that time.
 ///
-/// Owner: its lock. Limits: [#MARKS_MAX] marks for a queue. Beyond them, ages are rounded up.
+/// Owner: guarded by this object's lock. Limits: [#MARKS_MAX] marks per queue. Beyond that, marks
+/// are merged, which rounds ages up.
 final class QueueAges {
   private static final int MARKS_MAX = 128;
 
-  /// The entries below a sequence were there at this time.
+  /// Records that the entries with a sequence number less than `below` had been queued by the time
+  /// `seconds`.
   private record Mark(long below, long seconds) {}
 
   private Map<Long, List<Mark>> byQueue = Map.of();

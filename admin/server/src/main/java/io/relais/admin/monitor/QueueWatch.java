@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 
 /// The metrics of named queues and of the queues of shared groups.
 ///
-/// Owner: any thread. Limits: [#QUEUES_MAX], because clients choose these names.
+/// Owner: any thread. Limits: at most [#QUEUES_MAX] queues are reported, because clients choose the
+/// queue names.
 public final class QueueWatch implements MetricsSampler.Watcher {
   private static final int QUEUES_MAX = 1_000;
   private static final int LABEL_MAX = 512;
@@ -57,7 +58,8 @@ public final class QueueWatch implements MetricsSampler.Watcher {
     }
   }
 
-  /// A store that hangs must not hold up the other metrics.
+  /// Reports the queue metrics. Waits at most a second, so that an unresponsive store does not
+  /// delay the other metrics.
   public void measure(Meters meters) {
     Optional<List<KeptState.Depth>> found =
         read()

@@ -4,16 +4,18 @@ import io.relais.cluster.TimeCounts;
 import java.util.List;
 import java.util.function.DoubleSupplier;
 
-/// The 99th percentile of the last seconds, in milliseconds; 0: nothing was counted.
+/// Supplies the 99th percentile of the durations recorded in the last few seconds, in milliseconds,
+/// or 0 if none were recorded.
 ///
-/// Owner: the thread that calls it, once a second. Limits: the sums of [#SECONDS] calls.
+/// Owner: the thread that calls it once per second. Limits: keeps the histogram snapshots of the
+/// last [#SECONDS] calls.
 final class RecentTimes implements DoubleSupplier {
   private static final int SECONDS = 10;
   private static final int PERCENT = 99;
 
   private final List<TimeCounts> sources;
   private final long[][] looks = new long[SECONDS][TimeCounts.COUNTS];
-  private int next; // the oldest look
+  private int next; // index of the oldest snapshot
 
   RecentTimes(List<TimeCounts> sources) {
     this.sources = List.copyOf(sources);

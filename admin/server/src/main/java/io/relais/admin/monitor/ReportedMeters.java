@@ -15,9 +15,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// Keeps the metrics that features report in a registry, as they come and go.
+/// Keeps a registry in sync with the metrics that features report, by adding new meters and
+/// removing meters that are no longer reported.
 ///
-/// Owner: its lock.
+/// Owner: guarded by this object's lock.
 final class ReportedMeters {
   private record Id(String name, Tags tags) {}
 

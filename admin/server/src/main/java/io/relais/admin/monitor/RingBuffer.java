@@ -1,12 +1,12 @@
 package io.relais.admin.monitor;
 
-/// The newest values of several series, measured at the same times.
+/// The newest values of several series, which are sampled at the same times.
 ///
-/// Owner: the caller. Limits: its capacity.
+/// Owner: the caller. Limits: at most `capacity` values per series.
 final class RingBuffer {
   private final int stepSeconds;
   private final long[] times;
-  private final double[][] values; // by series
+  private final double[][] values; // indexed by series
   private long next;
 
   RingBuffer(int series, int capacity, int stepSeconds) {

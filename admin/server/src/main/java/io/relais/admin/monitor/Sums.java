@@ -39,7 +39,8 @@ public final class Sums {
         first.reason(), first.count() + other.count(), first.recorded() + other.recorded());
   }
 
-  /// Every node knows all stored sessions, so they count once.
+  /// Merges two nodes' subscriber counts for a filter. Every node knows all stored sessions, so
+  /// those sessions are counted only once.
   public static Topic of(Topic first, Topic other) {
     int stored = Math.max(first.kept(), other.kept());
     int transients = first.subscribers() - first.kept() + other.subscribers() - other.kept();
@@ -110,7 +111,8 @@ public final class Sums {
     int stepSeconds = parts.answers().stream().mapToInt(History::stepSeconds).max().orElseThrow();
     List<History.Series> sums = new ArrayList<>();
     for (History.Series series : parts.answers().getFirst().series()) {
-      int index = sums.size(); // all nodes have answered the same query
+      // every node responded to the same query, so the series are in the same order
+      int index = sums.size();
       List<NavigableMap<Long, Double>> all =
           parts.answers().stream().map(history -> points(history.series().get(index))).toList();
       sums.add(ofSeries(series.name(), all, TimeUnit.SECONDS.toMillis(stepSeconds)));
@@ -124,8 +126,8 @@ public final class Sums {
     return points;
   }
 
-  /// The nodes do not measure at the same moments. The longest series sets the times, and each node
-  /// adds its nearest point.
+  /// Sums a series across nodes. The nodes do not sample at the same times, so the longest series
+  /// provides the timestamps, and each node contributes its nearest point.
   private static History.Series ofSeries(
       String name, List<NavigableMap<Long, Double>> nodes, long stepMillis) {
     ArrayNode points = Json.MAPPER.createArrayNode();

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /// Counts messages by topic filter. The filters are stored as documents. The counts start at 0 when
 /// the node starts.
 ///
-/// Owner: its lock, for changes of the filters. Any thread may read. Limits: [#FILTERS_MAX].
+/// Owner: this object's lock guards changes to the filters. Any thread may read. Limits:
+/// [#FILTERS_MAX] filters.
 public final class TopicWatch implements MetricsSampler.Watcher {
   static final int FILTERS_MAX = 512;
   private static final int RATE_SECONDS = 5;
@@ -34,7 +35,7 @@ public final class TopicWatch implements MetricsSampler.Watcher {
   private static final class Entry {
     final Stored stored;
     final TopicMeter meter;
-    final ArrayDeque<CounterSample> looks = new ArrayDeque<>(); // the newest first; guarded by this
+    final ArrayDeque<CounterSample> looks = new ArrayDeque<>(); // newest first; guarded by this
 
     Entry(Stored stored, TopicMeter meter) {
       this.stored = stored;
@@ -90,7 +91,7 @@ public final class TopicWatch implements MetricsSampler.Watcher {
     broker.documentChanges().follow("topic-metrics", this::refresh);
   }
 
-  /// Starts and stops counting according to the stored filters, which other nodes change too.
+  /// Starts and stops meters to match the stored filters, which other nodes can change too.
   private synchronized void refresh() {
     for (String filter : shelf.ids()) {
       Stored stored = entries.containsKey(filter) ? null : shelf.get(filter);

@@ -1,4 +1,4 @@
-/// Metrics and alarms.
+/// Metrics, and the status of the cluster's nodes.
 @NullMarked
 package io.relais.admin.monitor;
 

@@ -24,10 +24,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Makes one trace of the parts that the nodes record with [Traces].
+/// Combines the parts that the nodes record with [Traces] into one trace.
 ///
-/// Owner: any thread that may wait. Limits: a download holds [#PIECE_BYTES] and one line for each
-/// node.
+/// Owner: any thread; the methods may block. Limits: a download buffers [#PIECE_BYTES] bytes and
+/// one line per node.
 public final class ClusterTraces {
   private static final int PIECE_BYTES = 512 << 10;
 
@@ -76,12 +76,13 @@ public final class ClusterTraces {
   public void stop(String name) {
     traces.stop(name);
     var unused =
-        stop.askOthers(name, NodeRpc.LONG_TIMEOUT); // a part that goes on is listed as running
+        // a part that could not be stopped is still listed as running
+        stop.askOthers(name, NodeRpc.LONG_TIMEOUT);
   }
 
-  /// All traces, by name.
+  /// Returns all traces, sorted by name.
   ///
-  /// @param node only the parts of this node; null: all parts
+  /// @param node the node whose parts to include, or null to include the parts of all nodes
   public Items<Trace> list(@Nullable String node) {
     NodeAnswers<Parts> current =
         parts
@@ -118,7 +119,8 @@ public final class ClusterTraces {
         : Objects.requireNonNullElse(part.node(), "unknown");
   }
 
-  /// A node that has died cannot say that its part has ended.
+  /// Marks the part of an unreachable node as finished once its duration has passed, because a dead
+  /// node cannot report that.
   private static Trace ofSilentNode(Trace part) {
     Instant end = part.startedAt().plusSeconds(part.seconds());
     return part.endedAt() == null && end.isBefore(Instant.now())
@@ -126,7 +128,8 @@ public final class ClusterTraces {
         : part;
   }
 
-  /// A trace ends with its last part. But if a part has hit a limit, that is the reason to tell.
+  /// Merges two parts of a trace. The trace ends when its last part ends. If the earlier part hit
+  /// the size or disk limit, that limit is reported as the reason.
   private static Trace sum(Trace first, Trace second) {
     Trace last =
         first.endedAt() == null
@@ -157,7 +160,7 @@ public final class ClusterTraces {
         .toList();
   }
 
-  /// Writes the entries of these nodes in the order of their times, one on each line.
+  /// Writes the entries of the given nodes in time order, one per line.
   public void write(
       String name, List<String> nodes, Function<TimelineEntry, String> line, OutputStream out)
       throws IOException {
@@ -195,9 +198,10 @@ public final class ClusterTraces {
       this.node = node;
     }
 
-    /// If the node fails, the last entry says so.
+    /// Returns the next entry. If the node cannot be read, the last entry is a note that reports
+    /// the failure.
     ///
-    /// @return null at the end. A line that is still being written is left out
+    /// @return null at the end. A line that is still being written is omitted
     @Nullable TimelineEntry next() {
       var line = new ByteArrayOutputStream();
       while (true) {

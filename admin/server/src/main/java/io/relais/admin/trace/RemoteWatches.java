@@ -16,19 +16,20 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Watches clients for the live timelines of other nodes. These nodes fetch the entries several
-/// times a second. The first fetch starts a watch, and it ends when the fetches stop.
+/// Watches clients on behalf of the live timelines of other nodes, which fetch the entries several
+/// times per second. The first fetch starts a watch, and the watch ends when the fetches stop.
 ///
-/// Owner: its lock. Limits: [#WATCHES_MAX] watches, and about [#BATCH_BYTES] in one answer.
+/// Owner: guarded by this object's lock. Limits: [#WATCHES_MAX] watches, and about [#BATCH_BYTES]
+/// bytes per response.
 public final class RemoteWatches implements MetricsSampler.Watcher {
   private static final int WATCHES_MAX = 40;
   private static final int BATCH_BYTES = 1 << 20;
   private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// @param stream tells apart streams for the same client
+  /// @param stream an ID that distinguishes several streams for the same client
   public record Fetch(UUID stream, String clientId, int payloadBytes) {}
 
-  /// @param dropped since the last fetch
+  /// @param dropped the number of entries dropped since the last fetch
   public record Batch(List<TimelineEntry> entries, long dropped) {}
 
   private static final class Watched {

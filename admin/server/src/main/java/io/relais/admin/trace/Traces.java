@@ -39,16 +39,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records what clients do. Each trace is a file with JSON lines in the folder `traces` of the data
-/// directory, which only its owner can read, and a document that describes it. With `store:
-/// memory`, it is on the heap.
+/// Records client activity. Each trace consists of a file of JSON lines and a document that
+/// describes the trace. The files are in the `traces` folder of the data directory, and only their
+/// owner can read them. With `store: memory`, traces are kept on the heap.
 ///
 /// In a cluster, each node records its own part of a trace, with its own file and document.
-/// [ClusterTraces] puts the parts together.
+/// [ClusterTraces] combines the parts.
 ///
-/// Owner: its lock. Each running trace has a virtual thread that writes its file. Limits:
-/// [#KEPT_MAX] traces, [#RUNNING_MAX] running at a time, each with up to [#BYTES_MAX]. They are
-/// deleted [#KEPT] after they end.
+/// Owner: guarded by this object's lock. Each running trace has a virtual thread that writes its
+/// file. Limits: [#KEPT_MAX] traces, of which [#RUNNING_MAX] can run at a time, with up to
+/// [#BYTES_MAX] bytes each. Finished traces are deleted after [#RETENTION].
 public final class Traces implements AutoCloseable {
   static final int KEPT_MAX = 20;
   static final int RUNNING_MAX = 5;
@@ -65,7 +65,7 @@ public final class Traces implements AutoCloseable {
 
   /// A running trace.
   ///
-  /// Owner: its thread. Others may read the volatile fields.
+  /// Owner: the recording's thread. Other threads may read the volatile fields.
   private final class Recording implements Runnable {
     final Trace begun;
     final Watch watch;
@@ -136,7 +136,7 @@ public final class Traces implements AutoCloseable {
       return "time";
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one writer
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the recording's thread writes these fields
     private void count(int more) {
       entries++;
       bytes += more;
@@ -162,7 +162,7 @@ public final class Traces implements AutoCloseable {
   private final Map<String, Recording> running = new ConcurrentHashMap<>();
   private final Map<String, ByteArrayOutputStream> onHeap = new ConcurrentHashMap<>();
 
-  /// @param data the data directory; null: nothing is stored on disk
+  /// @param data the data directory, or null if nothing is stored on disk
   public Traces(Administration broker, @Nullable Path data) {
     this.broker = broker;
     this.shelf = new DocumentCollection<>(broker, "traces", Trace.class);
@@ -179,8 +179,8 @@ public final class Traces implements AutoCloseable {
     return !broker.store().isShared() || node().equals(trace.node());
   }
 
-  /// The ID of the document for the part of this node. A trace from before the cluster keeps its
-  /// ID.
+  /// Returns the document ID of this node's part of a trace. A trace that was recorded before the
+  /// node became part of a cluster keeps its plain name as the ID.
   private String id(String name) {
     Trace plain = shelf.get(name);
     return !broker.store().isShared() || plain != null && isOwn(plain) ? name : name + "@" + node();
@@ -286,7 +286,7 @@ public final class Traces implements AutoCloseable {
     var unused = BrokerAnswers.await(broker.history().watch(recording.watch));
   }
 
-  /// Deletes a trace that could not be started.
+  /// Deletes the recording of a trace that could not be started.
   private void forget(String name, OutputStream out) throws IOException {
     out.close();
     onHeap.remove(name);
@@ -310,7 +310,7 @@ public final class Traces implements AutoCloseable {
           PrivateFiles.open(path, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
       return new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
     } catch (IOException e) {
-      throw Files.exists(path) // as on Windows and macOS, where file names ignore case
+      throw Files.exists(path) // happens on Windows and macOS, where file names ignore case
           ? ApiException.conflict(
               "The file of the trace '%s' already exists, probably for a trace whose name differs only in case; choose another name"
                   .formatted(name))
@@ -333,12 +333,12 @@ public final class Traces implements AutoCloseable {
     running.remove(name, recording);
   }
 
-  /// The parts of all nodes, as their documents describe them.
+  /// Returns the trace parts of all nodes, as their stored documents describe them.
   List<Trace> stored() {
     return shelf.ids().stream().map(shelf::get).filter(Objects::nonNull).toList();
   }
 
-  /// The parts of this node, with the current counts.
+  /// Returns this node's trace parts, with up-to-date counts.
   List<Trace> own() {
     return stored().stream()
         .filter(this::isOwn)
@@ -352,7 +352,8 @@ public final class Traces implements AutoCloseable {
     return recording == null ? shelf.get(id(name)) : recording.now(RUNNING, null, null);
   }
 
-  /// Some bytes of the JSON lines that this node has recorded; none at the end.
+  /// Returns a range of bytes from the JSON lines that this node has recorded, or an empty array at
+  /// the end.
   byte[] read(String name, long from, int maxBytes) throws IOException {
     Trace trace = get(name);
     if (trace == null) {
@@ -369,7 +370,7 @@ public final class Traces implements AutoCloseable {
     }
   }
 
-  /// Stops the part of this node, if it is running, and keeps it.
+  /// Stops this node's part of a trace if it is running, and keeps the recording.
   synchronized void stop(String name) {
     end(name, "stopped");
   }
@@ -381,7 +382,8 @@ public final class Traces implements AutoCloseable {
     }
   }
 
-  /// Stops and deletes all parts of a trace. The other nodes notice that their documents are gone.
+  /// Stops and deletes all parts of a trace. The other nodes delete their recordings when they
+  /// notice that the documents are gone.
   public synchronized void remove(String name) {
     end(name, "removed");
     shelf.dropAll(

@@ -14,14 +14,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Entries of a trace that are not in its file yet.
+/// The queue of trace entries that have not been written to the trace's file yet.
 ///
-/// Owner: loops add entries, one reader removes them. Limits: [#ENTRIES_MAX] entries and
+/// Owner: loops add entries, and a single reader removes them. Limits: [#ENTRIES_MAX] entries and
 /// [#BYTES_MAX] bytes. Further entries are dropped and counted.
 public final class WaitingEntries implements Consumer<TimelineEntry> {
   private static final int ENTRIES_MAX = 10_000;
   private static final long BYTES_MAX = 8 << 20;
-  private static final int ENTRY_BYTES = 100; // besides its text
+  // overhead per entry, in addition to its text and payload
+  private static final int ENTRY_BYTES = 100;
 
   private final BlockingQueue<TimelineEntry> waiting = new ArrayBlockingQueue<>(ENTRIES_MAX);
   private final AtomicLong bytes = new AtomicLong();
@@ -42,7 +43,7 @@ public final class WaitingEntries implements Consumer<TimelineEntry> {
     return ENTRY_BYTES + entry.text().length() + (payload == null ? 0 : payload.length);
   }
 
-  /// @return null if no entry came in this time
+  /// @return the next entry, or null if none arrived within the timeout
   public @Nullable TimelineEntry next(long nanos) throws InterruptedException {
     TimelineEntry next = waiting.poll(nanos, TimeUnit.NANOSECONDS);
     if (next != null) {
@@ -59,10 +60,10 @@ public final class WaitingEntries implements Consumer<TimelineEntry> {
     return dropped.get();
   }
 
-  /// The entry in the format of the API.
+  /// Converts an entry to the format of the API.
   ///
-  /// @param payloadBytesMax how many bytes of the payload to include; 0: none
-  /// @param node null: there is no cluster
+  /// @param payloadBytesMax how many bytes of the payload to include, or 0 for none
+  /// @param node the name of the node, or null if there is no cluster
   public static io.relais.api.TimelineEntry told(
       TimelineEntry entry, int payloadBytesMax, @Nullable String node) {
     byte[] given = payloadBytesMax == 0 ? null : entry.payload();

@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// An input is a file of users, such as the password file of mosquitto. It goes to the import in
-/// each format, and to a node's password file.
+/// Each input is a user file, such as a mosquitto password file. It is parsed by the user import in
+/// every format, and as a node's password file.
 class UsersFuzzTest implements FuzzTarget {
   private static final Path FILE = Path.of("target", "fuzz", "users", "passwords");
 

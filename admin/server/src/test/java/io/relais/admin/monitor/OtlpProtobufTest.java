@@ -7,7 +7,7 @@ import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
 class OtlpProtobufTest {
-  /// The bytes are those that opentelemetry-proto for Python makes of this request.
+  /// The expected bytes were produced from this request by opentelemetry-proto for Python.
   @Test
   void it_writes_what_the_reference_writes() {
     String request =

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What a ring keeps.
 class RingBufferTest {
   private static List<String> points(RingBuffer ring, int series, long from, long to) {
     List<String> found = new ArrayList<>();

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/// The charts of several nodes become one.
+/// Tests how the charts of several nodes are merged into one.
 class SumsTest {
   @Test
   void points_are_added_although_nodes_measure_at_different_moments() {

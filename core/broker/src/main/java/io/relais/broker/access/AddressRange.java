@@ -8,8 +8,8 @@ import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
-/// A range of addresses, written as `10.0.0.0/8` or `2001:db8::/32`, or a single address. An IPv4
-/// address inside an IPv6 address counts as IPv4.
+/// A range of addresses, written as `10.0.0.0/8` or `2001:db8::/32`, or a single address. An
+/// IPv4-mapped IPv6 address counts as IPv4.
 ///
 /// Owner: immutable.
 public final class AddressRange {
@@ -76,7 +76,7 @@ public final class AddressRange {
     return address(network);
   }
 
-  /// Converts an address to the form of [#first()].
+  /// Normalizes an address as [#first()] does: an IPv4-mapped IPv6 address becomes an IPv4 address.
   static InetAddress plain(InetAddress address) {
     return address instanceof Inet4Address ? address : address(unwrapped(address));
   }
@@ -102,7 +102,7 @@ public final class AddressRange {
     return new byte[] {bytes[12], bytes[13], bytes[14], bytes[15]};
   }
 
-  /// As it is written.
+  /// Returns the range in the notation that [#parse] accepts.
   @Override
   public String toString() {
     String address = NetUtil.toAddressString(first());

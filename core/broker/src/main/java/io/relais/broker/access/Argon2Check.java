@@ -12,13 +12,13 @@ import java.util.concurrent.Semaphore;
 import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.params.Argon2Parameters;
 
-/// Checks Argon2id hashes of other programs, which can need hundreds of megabytes each.
+/// Checks Argon2id hashes created by other programs. Each check can need hundreds of megabytes.
 ///
-/// password4j needs that memory twice, and keeps one half for good, for each set of parameters. So
-/// it is only the fallback for an embedded broker without BouncyCastle.
+/// password4j needs twice that memory, and permanently keeps half of it for each set of parameters.
+/// It is therefore only the fallback for an embedded broker without BouncyCastle.
 ///
-/// Owner: any thread. Limits: all checks together take three eighths of the heap, and the others
-/// wait.
+/// Owner: any thread. Limits: concurrent checks use at most three eighths of the heap in total.
+/// Further checks wait.
 final class Argon2Check {
   private static final boolean HAS_BOUNCY_CASTLE =
       Argon2Check.class.getResource(
@@ -31,9 +31,10 @@ final class Argon2Check {
       (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 1024 * 3 / 8);
   private final Semaphore room =
       new Semaphore(HAS_BOUNCY_CASTLE ? kibibytesMax : kibibytesMax / 2, true);
-  private final Set<Parameters> kept = new HashSet<>(); // by password4j; under the lock
+  // parameter sets whose memory password4j keeps; guarded by this
+  private final Set<Parameters> kept = new HashSet<>();
 
-  /// @throws RuntimeException if the hash is damaged, or can never have room
+  /// @throws RuntimeException if the hash is malformed, or needs more memory than the limit allows
   boolean matches(String given, String hash) {
     String[] parts = hash.split("\\$v=|\\$m=|,t=|,p=|\\$", -1);
     byte[] expected = Base64.getDecoder().decode(parts[7]);
@@ -73,7 +74,7 @@ final class Argon2Check {
     return kept.contains(parameters);
   }
 
-  /// A class of its own, which is loaded only if the library is there.
+  /// A separate class, so that it is loaded only if the library is present.
   private static final class BouncyCastle {
     static byte[] hash(Parameters parameters, String password, byte[] salt) {
       var generator = new Argon2BytesGenerator();

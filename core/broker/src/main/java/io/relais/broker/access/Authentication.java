@@ -12,20 +12,22 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Asks the sources of authentication, one after the other. The first one that knows the client
-/// decides. If there are sources and none of them knows the credentials, the client is refused,
-/// even if anonymous clients are allowed.
+/// Queries the authentication sources in order. The first source that knows the client decides. If
+/// there are sources and none of them knows the credentials, the client is refused, even if
+/// anonymous clients are allowed.
 ///
-/// Owner: any thread. Answers can come from any thread. Limits: the credentials of all waiting
-/// clients may use [#WAITING_BYTES_MAX], which is divided fairly between addresses. Further clients
-/// get the answer that the server is busy.
+/// Owner: any thread. Sources can respond from any thread. Limits: the credentials of all waiting
+/// clients may use [#WAITING_BYTES_MAX] bytes, which are divided fairly between addresses. Further
+/// clients are refused with "server busy".
 public final class Authentication {
   public static final long WAITING_BYTES_MAX = 16 << 20;
 
-  /// The memory for each login in addition to its credentials, because the connection stays open.
+  /// The memory charged for each login in addition to its credentials, because the connection stays
+  /// open.
   private static final int BYTES_OF_ONE = 4_096;
 
-  /// Credentials are in memory several times: as bytes, as text, and in the objects of a source.
+  /// The factor for the size of credentials, which are in memory several times: as bytes, as
+  /// strings, and in the objects of a source.
   private static final int COPIES = 4;
 
   private static final Answer.Refuse NO_USERS =
@@ -53,17 +55,19 @@ public final class Authentication {
   /// The number of logins that a source has decided since it was configured.
   ///
   /// @param configured whether the source knows any users
-  /// @param accepted logins with a password or a token
+  /// @param accepted the number of accepted logins with a password or a token
   /// @param problem see [AuthenticationSource#problem]
   public record SourceCounts(
       String name, boolean configured, long accepted, long refused, @Nullable String problem) {}
 
-  /// [SourceCounts], as in release 5b12257.
+  /// The predecessor of [SourceCounts], kept for compatibility with release 5b12257.
   public record Standing(String name, boolean configured, long accepted, long refused) {}
 
-  /// @param byListener empty: every listener asks all
+  /// @param byListener the sources of each listener. If the map is empty, every listener uses all
+  ///   sources
   private record Sources(List<Link> all, Map<String, List<Link>> byListener) {
-    /// @return null if the listener is newer than the sources
+    /// @return the listener's sources, or null if they have not been set up yet because the
+    ///   listener is new
     @Nullable List<Link> of(String listener) {
       return byListener.isEmpty() ? all : byListener.get(listener);
     }
@@ -72,14 +76,14 @@ public final class Authentication {
   private volatile Sources sources = new Sources(List.of(), Map.of());
   private final FairBudget waiting = new FairBudget(WAITING_BYTES_MAX);
 
-  /// Every listener asks all of these sources.
+  /// Creates an instance in which every listener uses all of these sources.
   public Authentication(List<AuthenticationSource> sources) {
     change(sources, Map.of());
   }
 
-  /// Replaces the sources. Running logins continue with the old ones.
+  /// Replaces the sources. Logins in progress continue with the old sources.
   ///
-  /// @param byListener those of `all` that each listener asks, by its name
+  /// @param byListener maps each listener's name to the sources from `all` that the listener uses
   public void change(
       List<AuthenticationSource> all, Map<String, List<AuthenticationSource>> byListener) {
     var links = new IdentityHashMap<AuthenticationSource, Link>();
@@ -93,17 +97,17 @@ public final class Authentication {
     sources = new Sources(linked.apply(all), ofListeners);
   }
 
-  /// The same, if every listener asks all.
+  /// Replaces the sources, and makes every listener use all of them.
   public void change(List<AuthenticationSource> all) {
     change(all, Map.of());
   }
 
-  /// The sources that a listener asks, in their order.
+  /// Returns the sources of a listener, in the order in which they are queried.
   public List<AuthenticationSource> sourcesOf(String listener) {
     return links(listener).stream().map(Link::source).toList();
   }
 
-  /// Whether the sources of a listener are not in place yet, see [Answer#LISTENER_OPENING].
+  /// Whether the sources of a listener have not been set up yet. See [Answer#LISTENER_OPENING].
   public boolean isOpening(String listener) {
     return sources.of(listener) == null;
   }
@@ -112,7 +116,7 @@ public final class Authentication {
     return Objects.requireNonNullElse(sources.of(listener), List.of());
   }
 
-  /// In the order in which they are asked.
+  /// Returns the counts of all sources, in the order in which the sources are queried.
   public List<SourceCounts> counts() {
     return sources.all.stream()
         .map(
@@ -126,12 +130,13 @@ public final class Authentication {
         .toList();
   }
 
-  /// The [#counts], as in release 5b12257.
+  /// Returns [#counts] in the format of release 5b12257, for compatibility.
   public List<Standing> standing() {
     return Conversion.each(Standing.class, counts());
   }
 
-  /// Checks a client. `reply` gets the result from any thread. It is never [Answer.Abstain].
+  /// Authenticates a client. `reply` may be called from any thread, and never receives
+  /// [Answer.Abstain].
   public void authenticate(
       Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {
     List<Link> chain = sources.of(client.listener());
@@ -165,7 +170,7 @@ public final class Authentication {
             }));
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   public void authenticate(
       Client client,
       @Nullable String username,
@@ -239,15 +244,16 @@ public final class Authentication {
             : "anonymous clients are not allowed on this listener (allow-anonymous: false)");
   }
 
-  /// Whether the source that accepted this client no longer knows its user. Any thread.
+  /// Whether the source that accepted this client no longer knows the client's user. May be called
+  /// from any thread.
   public boolean hasRemoved(Client client) {
     return links(client.listener()).stream().anyMatch(link -> link.source.hasRemoved(client));
   }
 
-  /// Starts an exchange of AUTH packets for a new connection. Its data counts like that of other
-  /// logins.
+  /// Starts an exchange of AUTH packets for a new connection. Its data counts toward the same
+  /// memory limit as other logins.
   ///
-  /// @return null if no source knows the method [MQTT-4.12.0-1]
+  /// @return null if no source supports the method [MQTT-4.12.0-1]
   public AuthenticationSource.@Nullable Exchange begin(String method, Client client) {
     AuthenticationSource.Exchange exchange = beginAgain(method, client);
     if (exchange == null) {
@@ -269,10 +275,10 @@ public final class Authentication {
     };
   }
 
-  /// Starts an exchange for a connected client. The limit for logins does not apply, so others
-  /// cannot block it.
+  /// Starts an exchange that re-authenticates a connected client. The memory limit for logins does
+  /// not apply, so other clients cannot block the exchange.
   ///
-  /// @return null if no source knows the method
+  /// @return null if no source supports the method
   public AuthenticationSource.@Nullable Exchange beginAgain(String method, Client client) {
     for (Link link : links(client.listener())) {
       AuthenticationSource.Exchange exchange = link.source().begin(method, client);

@@ -3,32 +3,37 @@ package io.relais.broker.access;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Knows clients, for example from a password file or an HTTP service. It is called on a loop, so
-/// it must not wait there. It must answer exactly once, at once or later, from any thread.
+/// Authenticates clients, for example with a password file or an HTTP service. A source is called
+/// on a loop, so it must not block there. It must respond exactly once, either immediately or later
+/// from any thread.
 public interface AuthenticationSource {
   /// The name in the configuration and in logs.
   String name();
 
-  /// Whether it knows any users. If no source does, credentials are ignored. Any thread.
+  /// Whether the source knows any users. If no source does, credentials are ignored. May be called
+  /// from any thread.
   default boolean isConfigured() {
     return true;
   }
 
-  /// Why it cannot check clients at the moment, for an alarm. Null if it can. Any thread.
+  /// Returns why the source cannot check clients at the moment, for an alarm, or null if the source
+  /// works. May be called from any thread.
   default @Nullable String problem() {
     return null;
   }
 
-  /// Every source implements this method, or else the next one.
+  /// Authenticates a client. Every source implements either this method or the overload that takes
+  /// a `Consumer`.
   ///
-  /// @param password null: none
+  /// @param password the password, or null if the client sent none
   default void authenticate(
       Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {
     Consumer<Answer> answer = reply;
     authenticate(client, username, password, answer);
   }
 
-  /// What sources implement that were written for release 5b12257. Callers use the method above.
+  /// The overload that sources written for release 5b12257 implement. Callers use the overload that
+  /// takes a [Reply].
   default void authenticate(
       Client client,
       @Nullable String username,
@@ -40,9 +45,9 @@ public interface AuthenticationSource {
             "the source '" + name() + "' does not implement authenticate"));
   }
 
-  /// This source did not know the client, and the others have refused it. If the refusal is too
-  /// fast, attackers can find out which users exist. So a source can wait here as long as a real
-  /// check takes.
+  /// Called when this source did not know the client and the later sources have refused it. A
+  /// refusal that comes too quickly lets attackers find out which users exist, so a source can
+  /// delay the reply for as long as a real check takes.
   ///
   /// @param refusal the answer for the client
   default void onRefusedByOthers(
@@ -54,36 +59,38 @@ public interface AuthenticationSource {
     reply.accept(refusal);
   }
 
-  /// Whether it accepted this client and no longer knows its user. Any thread.
+  /// Whether this source accepted the client and no longer knows the client's user. May be called
+  /// from any thread.
   default boolean hasRemoved(Client client) {
     return false;
   }
 
-  /// Starts an exchange of AUTH packets, for a login or for a new authentication.
+  /// Starts an exchange of AUTH packets, for a login or a re-authentication.
   ///
   /// @param method the Authentication Method of MQTT 5.0 [section 4.12]
-  /// @param client has a user name if its certificate or an earlier login has decided who it is. A
-  ///   source should then accept no other user
+  /// @param client the client. It has a user name if its certificate or an earlier login has
+  ///   established its identity. A source should then accept no other user
   /// @return null if this source does not support the method
   default @Nullable Exchange begin(String method, Client client) {
     return null;
   }
 
-  /// An exchange with a client.
+  /// An exchange of AUTH packets with a client.
   interface Exchange {
-    /// @param data the Authentication Data in the client's packet; null: none
+    /// @param data the Authentication Data in the client's packet, or null if there is none
     void step(byte @Nullable [] data, Consumer<Step> next);
   }
 
   /// The result of a step.
   sealed interface Step {
-    /// As [Answer#NO_ROOM].
+    /// The equivalent of [Answer#NO_ROOM].
     Step NO_ROOM = new Refuse(Answer.NO_ROOM.reason(), Answer.NO_ROOM.why());
 
-    /// The client must send more. It gets AUTH 0x18.
+    /// The client must send more data. The broker sends it AUTH 0x18.
     record Continue(byte[] data) implements Step {}
 
-    /// @param data for CONNACK, or for the last AUTH if the client was already connected
+    /// @param data the Authentication Data for CONNACK, or for the last AUTH if the client was
+    ///   already connected
     record Accept(@Nullable String username, Grant grant, byte @Nullable [] data) implements Step {
       public Accept(@Nullable String username, byte @Nullable [] data) {
         this(username, Grant.NONE, data);

@@ -4,10 +4,10 @@ import java.util.Locale;
 
 /// A ban.
 ///
-/// @param value depends on the kind, see [#of]
-/// @param untilMillis in log time; `Long.MAX_VALUE`: forever
+/// @param value the client ID, user name, address or pattern, depending on the kind. See [#of]
+/// @param untilMillis when the ban expires, in log time, or `Long.MAX_VALUE` for a permanent ban
 public record Ban(Kind kind, String value, long untilMillis) {
-  /// Longer patterns would be slow.
+  /// The maximum length of a pattern. Longer patterns would be slow to match.
   public static final int PATTERN_MAX = 256;
 
   /// What a ban applies to.
@@ -18,20 +18,21 @@ public record Ban(Kind kind, String value, long untilMillis) {
     USER,
     /// An address or a range.
     ADDRESS,
-    /// Client IDs. `*` stands for any text, `?` for one character.
+    /// A pattern for client IDs. `*` matches any text, and `?` matches one character.
     CLIENT_PATTERN,
-    /// User names, with the same wildcards.
+    /// A pattern for user names, with the same wildcards as [#CLIENT_PATTERN].
     USER_PATTERN;
 
-    /// The name for operators.
+    /// Returns the name that operators see.
     public String label() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
-  /// Checks the value, and writes an address as one that means the same is written.
+  /// Creates a ban. Validates the value, and normalizes an address so that equivalent addresses are
+  /// written the same way.
   ///
-  /// @throws IllegalArgumentException with a sentence that says what is wrong
+  /// @throws IllegalArgumentException if the value is invalid. The message says why
   public static Ban of(Kind kind, String value, long untilMillis) {
     return switch (kind) {
       case CLIENT, USER -> new Ban(kind, value, untilMillis);

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// All bans. Most are found in a map. Only ranges and patterns must be compared one by one.
+/// All bans. Most are looked up in a map. Only ranges and patterns must be compared one by one.
 ///
-/// Owner: immutable. Changes replace it. Any thread. Limits: the caller must limit the number, in
-/// particular of bans with [Ban#isCompared()].
+/// Owner: immutable, so any thread may use it. A change replaces the whole list. Limits: the caller
+/// must limit the number of bans, especially of bans for which [Ban#isCompared()] is true.
 public final class BanList {
   public static final BanList EMPTY = new BanList(List.of());
 
@@ -47,7 +47,7 @@ public final class BanList {
     }
   }
 
-  /// Whether it contains only client IDs. Then [#clientIds()] returns all of them.
+  /// Whether the list bans only exact client IDs. If so, [#clientIds()] covers all bans.
   public boolean isOfClientIds() {
     return users.isEmpty()
         && addresses.isEmpty()
@@ -111,16 +111,16 @@ public final class BanList {
     return null;
   }
 
-  /// Whether a pattern matches the whole text. After a mismatch, only the last `*` is extended. So
-  /// the time is at most the product of both lengths.
+  /// Whether a pattern matches the whole text. After a mismatch, matching backtracks only to the
+  /// last `*`, so the time is at most proportional to the product of both lengths.
   static boolean matches(String pattern, String text) {
     if (!endsAlike(pattern, text)) {
-      return false; // as most do, without a look at the whole of a long id
+      return false; // rejects most IDs without scanning the whole of a long ID
     }
     int p = 0;
     int t = 0;
-    int star = -1; // in the pattern, the last one passed
-    int starMatchEnd = 0; // where the text behind that star begins
+    int star = -1; // index of the last `*` seen in the pattern
+    int starMatchEnd = 0; // index in the text just after the part that this `*` matches
     while (t < text.length()) {
       char expected = p < pattern.length() ? pattern.charAt(p) : 0;
       if (p < pattern.length() && expected == '*') {

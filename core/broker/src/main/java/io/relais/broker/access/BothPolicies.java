@@ -2,7 +2,8 @@ package io.relais.broker.access;
 
 import java.util.function.Consumer;
 
-/// Allows what two policies allow. The second one is asked only if the first one has agreed.
+/// Allows only what both policies allow. The second policy is queried only if the first allows the
+/// action.
 record BothPolicies(Policy first, Policy second) implements Policy {
   private interface Question {
     Verdict to(Policy policy, Consumer<Verdict> later);

@@ -14,13 +14,14 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Users with passwords, from the store and from a password file. If both have a user, the file
-/// decides. Users whose hash is a SCRAM verifier can also log in with a [ScramExchange].
+/// Users with passwords, from the store and from a password file. If both contain a user, the file
+/// takes precedence. Users whose hash is a SCRAM verifier can also log in with a [ScramExchange].
 ///
-/// Owner: any thread. Limits: those of [Passwords] and [PasswordChecks], and names of
-/// [#NAME_LENGTH_MAX].
+/// Owner: any thread. Limits: see [Passwords] and [PasswordChecks]. Unknown user names are checked
+/// up to a length of [#NAME_LENGTH_MAX].
 public final class BuiltInUsers implements AuthenticationSource {
-  /// In characters. No password is hashed for longer names.
+  /// The maximum length of an unknown user name, in characters. Longer names are refused without
+  /// hashing the password.
   private static final int NAME_LENGTH_MAX = 1_024;
 
   private volatile @Nullable PasswordFile file;
@@ -28,19 +29,20 @@ public final class BuiltInUsers implements AuthenticationSource {
   private final String name;
   private final Passwords passwords;
   private final PasswordChecks checks;
-  private volatile Predicate<String> followed; // by other sources, on a listener
+  // by listener name: whether other sources follow this one
+  private volatile Predicate<String> followed;
   private volatile HashAlgorithm algorithm = HashAlgorithm.ARGON2ID;
   private volatile @Nullable Rehashing rehashing;
   private volatile @Nullable DecoySalts salts;
 
-  /// @param file null: none is configured
+  /// @param file the password file, or null if none is configured
   /// @param stored the users in the store
   public BuiltInUsers(@Nullable PasswordFile file, Users stored, Passwords passwords) {
     this(file, stored, passwords, false);
   }
 
-  /// @param followed whether there are sources after this one. They are asked at once about unknown
-  ///   users, without the delay of a wrong password
+  /// @param followed whether other sources follow this one. Unknown users are then passed to those
+  ///   sources immediately, without the delay of a wrong password
   public BuiltInUsers(
       @Nullable PasswordFile file, Users stored, Passwords passwords, boolean followed) {
     this("users", file, stored, passwords, followed);
@@ -60,19 +62,21 @@ public final class BuiltInUsers implements AuthenticationSource {
     this.checks = new PasswordChecks(passwords);
   }
 
-  /// The users of a listener that has a password file of its own. The store does not count there.
+  /// Returns the users of a listener that has its own password file. The users in the store do not
+  /// apply to that listener.
   public static BuiltInUsers ofListener(
       String listener, PasswordFile file, Passwords passwords, boolean followed) {
     return new BuiltInUsers("users of " + listener, file, null, passwords, followed);
   }
 
   /// @param limit how many different wrong passwords are checked for a user name from one address
-  ///   within ten minutes; 0: unlimited
+  ///   within ten minutes, or 0 for no limit
   public void limitWrongPasswords(int limit) {
     checks.limitWrongPasswords(limit);
   }
 
-  /// Whether it accepted this client and the user no longer exists. Any thread.
+  /// Whether this source accepted the client and the client's user no longer exists. May be called
+  /// from any thread.
   @Override
   public boolean hasRemoved(Client client) {
     String username = client.username();
@@ -87,7 +91,7 @@ public final class BuiltInUsers implements AuthenticationSource {
 
   /// Replaces the password file.
   ///
-  /// @param nowFollowed whether a listener asks other sources after this one
+  /// @param nowFollowed tests, by listener name, whether other sources follow this one
   public void change(@Nullable PasswordFile otherFile, Predicate<String> nowFollowed) {
     file = otherFile;
     followed = nowFollowed;
@@ -152,7 +156,7 @@ public final class BuiltInUsers implements AuthenticationSource {
 
     @Override
     public String toString() {
-      return "Found"; // no hash in logs
+      return "Found"; // keeps the hash out of logs
     }
   }
 
@@ -179,8 +183,9 @@ public final class BuiltInUsers implements AuthenticationSource {
     return password == null ? "" : new String(password, StandardCharsets.UTF_8);
   }
 
-  /// Unknown users are passed on to other sources at once. If these refuse the client, this must
-  /// take as long as a wrong password. Otherwise, attackers could find out which users exist.
+  /// Makes a refusal by the other sources take as long as a wrong password. Unknown users are
+  /// passed to the other sources immediately, so without this delay, attackers could find out which
+  /// users exist.
   @Override
   public void onRefusedByOthers(
       Client client,
@@ -206,8 +211,8 @@ public final class BuiltInUsers implements AuthenticationSource {
         && refuse.reason() == ReasonCode.BAD_USER_NAME_OR_PASSWORD;
   }
 
-  /// @param hash null: the user does not exist
-  /// @param ifRight the answer if the password is right
+  /// @param hash the user's password hash, or null if the user does not exist
+  /// @param ifRight the answer if the password is correct
   private void check(
       Client client,
       @Nullable String username,
@@ -228,7 +233,7 @@ public final class BuiltInUsers implements AuthenticationSource {
     return new Answer.Refuse(ReasonCode.BAD_USER_NAME_OR_PASSWORD, reason);
   }
 
-  /// Accepts logins with SCRAM from now on.
+  /// Enables logins with SCRAM.
   public void acceptScram(DecoySalts forUnknownUsers) {
     salts = forUnknownUsers;
   }
@@ -255,7 +260,8 @@ public final class BuiltInUsers implements AuthenticationSource {
 
   /// Sets how new passwords are hashed.
   ///
-  /// @param rehasher gives stored users such a hash when they log in; null: they keep theirs
+  /// @param rehasher rehashes the passwords of stored users with this algorithm when they log in,
+  ///   or null to keep their existing hashes
   public void hashWith(HashAlgorithm chosen, @Nullable Rehashing rehasher) {
     algorithm = chosen;
     rehashing = rehasher;
@@ -266,11 +272,11 @@ public final class BuiltInUsers implements AuthenticationSource {
     return algorithm;
   }
 
-  /// @param slowUsers those whose hash is not a quick one
-  /// @param time an estimate for checking the password of each user once
+  /// @param slowUsers the number of users whose hash is slow to check
+  /// @param time the estimated time to check every user's password once
   public record Workload(int users, int slowUsers, Duration time) {}
 
-  /// Looks at every user.
+  /// Estimates the work of checking all passwords. Scans every user.
   public Workload workload() {
     Set<String> names = new HashSet<>(namesInFile());
     if (stored != null) {

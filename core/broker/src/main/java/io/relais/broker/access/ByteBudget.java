@@ -2,10 +2,10 @@ package io.relais.broker.access;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Limits how much memory several clients may use together. So many small buffers cannot fill the
-/// heap.
+/// Limits how much memory several clients may use together, so that many small buffers cannot fill
+/// the heap.
 ///
-/// Everything that was taken must be given back exactly once.
+/// All bytes that are taken must be given back exactly once.
 ///
 /// Owner: any thread.
 public final class ByteBudget {
@@ -19,12 +19,12 @@ public final class ByteBudget {
     this.max = max;
   }
 
-  /// @return false if there is not enough room. Then nothing changes
+  /// @return false if there is not enough room, in which case nothing is taken
   public boolean take(long bytes) {
     return take(bytes, 0);
   }
 
-  /// @param excessMax by how much the budget may be exceeded
+  /// @param excessMax the number of bytes by which the budget may be exceeded
   boolean take(long bytes, long excessMax) {
     if (taken.addAndGet(bytes) <= max + excessMax) {
       return true;

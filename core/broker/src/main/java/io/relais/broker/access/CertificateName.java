@@ -26,17 +26,18 @@ public enum CertificateName {
   EMAIL,
   /// The whole subject, like `CN=pump,O=Plant`.
   SUBJECT,
-  /// Of several common names the one that OpenSSL lists first, which is the least specific.
+  /// The common name that OpenSSL lists first. If the subject has several common names, this is the
+  /// least specific.
   FIRST_COMMON_NAME;
 
-  /// The numbers of alternative names in a certificate (GeneralName of RFC 5280).
+  /// The type codes of alternative names in a certificate (GeneralName in RFC 5280).
   private static final int RFC822_NAME = 1;
 
   private static final int DNS_NAME = 2;
   private static final int UNIFORM_RESOURCE_IDENTIFIER = 6;
 
-  /// @param certificate a certificate that TLS has checked; null: none
-  /// @return null if it has no such name
+  /// @param certificate a certificate that TLS has verified, or null if the client has none
+  /// @return the name, or null if the certificate does not contain this kind of name
   public @Nullable String of(@Nullable X509Certificate certificate) {
     if (certificate == null) {
       return null;
@@ -52,7 +53,8 @@ public enum CertificateName {
     };
   }
 
-  /// As OpenSSL writes it by RFC 2253, with `\C3\BC` for `ü`.
+  /// Returns the subject in the RFC 2253 format that OpenSSL uses, for example with `\C3\BC` for
+  /// `ü`.
   private static @Nullable String subject(X509Certificate certificate) {
     String name =
         certificate
@@ -71,7 +73,7 @@ public enum CertificateName {
     return names.isEmpty() ? null : names.getFirst();
   }
 
-  /// The parts of a subject with this type. The most specific one comes first.
+  /// Returns the values of the subject's attributes of this type, most specific first.
   static List<String> subject(X509Certificate certificate, String kind) {
     List<Rdn> parts;
     try {
@@ -92,7 +94,7 @@ public enum CertificateName {
     Collection<List<?>> names;
     try {
       names = certificate.getSubjectAlternativeNames();
-    } catch (CertificateParsingException e) { // nothing in it is to be trusted then
+    } catch (CertificateParsingException e) { // a malformed extension cannot be trusted
       return null;
     }
     if (names == null) {

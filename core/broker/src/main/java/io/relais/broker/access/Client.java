@@ -17,15 +17,17 @@ import org.jspecify.annotations.Nullable;
 
 /// A client, as access control sees it.
 ///
-/// @param clientId chosen by the client or by the broker
-/// @param username the user name after the login; null: none
-/// @param certificate the client certificate, which TLS has checked
+/// @param clientId the client ID, chosen by the client or by the broker
+/// @param username the user name after the login, or null if there is none
+/// @param certificate the client certificate, which TLS has verified
 /// @param listener the name of the listener
 /// @param anonymousAllowed whether the listener accepts clients without credentials
-/// @param grant what the source of authentication has said, in addition to the name
-/// @param forwarded whether it shows a sign of a proxy
-/// @param attachment what plugins know of its connection; null: there are none
-/// @param mount that of its tenant, which is then a part of `clientId`; null: it has none
+/// @param grant what the authentication source has reported in addition to the user name
+/// @param forwarded whether the client appears to connect through a proxy
+/// @param attachment the data that plugins keep about the connection, or null if there are no
+///   plugins
+/// @param mount the mount point of the client's tenant, which is then part of `clientId`, or null
+///   if the client has no tenant
 public record Client(
     String clientId,
     @Nullable String username,
@@ -90,7 +92,7 @@ public record Client(
         null);
   }
 
-  /// A client that shows no sign of a proxy.
+  /// A client that does not appear to connect through a proxy.
   public Client(
       String clientId,
       @Nullable String username,
@@ -112,7 +114,7 @@ public record Client(
         false);
   }
 
-  /// A client without further details.
+  /// A client with an empty [Grant].
   public Client(
       String clientId,
       @Nullable String username,
@@ -124,7 +126,7 @@ public record Client(
     this(clientId, username, version, address, certificate, listener, anonymousAllowed, Grant.NONE);
   }
 
-  /// A client that has not got as far as a valid CONNECT.
+  /// A client that has not sent a valid CONNECT.
   public static Client unknown(@Nullable String clientId, SocketAddress address) {
     return new Client(
         requireNonNullElse(clientId, ""),
@@ -136,18 +138,19 @@ public record Client(
         false);
   }
 
-  /// Whether it is on this machine. That includes Unix sockets, which have no address.
+  /// Whether the client is on this machine. This includes clients on Unix sockets, which have no IP
+  /// address.
   boolean isLocal() {
     return !forwarded && (!(address instanceof InetSocketAddress) || Loopback.isAddress(address));
   }
 
-  /// The common name of the certificate; null if there is none.
+  /// Returns the common name of the certificate, or null if there is none.
   public @Nullable String commonName() {
     return CertificateName.COMMON_NAME.of(certificate);
   }
 
-  /// The groups from its user or its source of authentication, and the organizational units in its
-  /// certificate.
+  /// Returns the client's groups: the groups from its user or its authentication source, and the
+  /// organizational units in its certificate.
   public Set<String> groups() {
     Set<String> units = Groups.of(certificate);
     if (units.isEmpty()) {
@@ -158,8 +161,9 @@ public record Client(
     return all;
   }
 
-  /// The address for fair limits: an IPv4 address, or the first 64 bits of an IPv6 address, because
-  /// one customer usually gets all of these. Empty for other kinds of addresses.
+  /// Returns the key for per-address limits: an IPv4 address, or the first 64 bits of an IPv6
+  /// address, because one customer usually gets that whole prefix. Empty for other kinds of
+  /// addresses.
   public String network() {
     InetAddress ip = address instanceof InetSocketAddress internet ? internet.getAddress() : null;
     return switch (ip) {
@@ -170,7 +174,7 @@ public record Client(
     };
   }
 
-  /// An address as text: `192.0.2.1:40000`, `[2001:db8::1]:40000`, or the path of a Unix socket.
+  /// Formats an address as `192.0.2.1:40000`, `[2001:db8::1]:40000`, or the path of a Unix socket.
   public static String written(SocketAddress address) {
     if (address instanceof InetSocketAddress internet && internet.getAddress() != null) {
       String host = internet.getAddress().getHostAddress();
@@ -213,7 +217,7 @@ public record Client(
         mount);
   }
 
-  /// The client ID as the client knows it.
+  /// Returns the client ID as the client knows it, without the tenant's mount point.
   public String ownId() {
     return mount == null ? clientId : mount.unmountedId(clientId);
   }

@@ -2,8 +2,8 @@ package io.relais.broker.access;
 
 import org.jspecify.annotations.Nullable;
 
-/// A pattern for client IDs. `%u` stands for the user name, and `*` at the end for any text.
-/// Everything else is compared literally, also the contents of the user name.
+/// A pattern for client IDs. `%u` stands for the user name, and a trailing `*` matches any text.
+/// Everything else, including the inserted user name, is compared literally.
 final class ClientIdPattern {
   private static final String USER = "%u";
   private static final String REST = "*";
@@ -26,7 +26,8 @@ final class ClientIdPattern {
         : null;
   }
 
-  /// @param username null: the client has none. `%u` then matches nothing
+  /// @param username the user name, or null if the client has none, in which case `%u` matches
+  ///   nothing
   static boolean matches(String pattern, String clientId, @Nullable String username) {
     boolean isPrefix = pattern.endsWith(REST);
     String text = isPrefix ? pattern.substring(0, pattern.length() - 1) : pattern;

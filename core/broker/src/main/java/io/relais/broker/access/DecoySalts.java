@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Salts for user names that have no SCRAM verifier. SCRAM tells the salt to anybody who asks, so
-/// these must look like real ones: random, and always the same. They come from a secret key in the
-/// store, which the first SCRAM login creates.
+/// Fake salts for user names that have no SCRAM verifier. SCRAM reveals the salt to any client, so
+/// these salts must look real: random, but always the same for a given name. They are derived from
+/// a secret key in the store, which the first SCRAM login creates.
 ///
-/// Owner: any thread. Limits: one command at a time, which logins wait for [#WAIT_SECONDS] at most.
+/// Owner: any thread. Limits: one command at a time. Logins wait at most [#WAIT_SECONDS] seconds
+/// for the command.
 public final class DecoySalts {
   private static final Logger LOG = LoggerFactory.getLogger(DecoySalts.class);
   private static final String COLLECTION = "scram";
@@ -32,14 +33,14 @@ public final class DecoySalts {
   private final AtomicReference<CompletableFuture<@Nullable Void>> creation =
       new AtomicReference<>(CompletableFuture.completedFuture(null));
 
-  /// @param store executes a command. It must not wait
+  /// @param store submits a command. It must not block
   public DecoySalts(Documents documents, Function<Command, CompletableFuture<Outcome>> store) {
     this.documents = documents;
     this.store = store;
   }
 
-  /// @param callback gets the salt, at once or on another thread; null: the key cannot be stored
-  ///   now
+  /// @param callback receives the salt, either immediately or on another thread. It receives null
+  ///   if the key cannot be stored at the moment
   void find(String username, Consumer<byte @Nullable []> callback) {
     byte[] salt = salt(username);
     if (salt == null) {
@@ -57,7 +58,8 @@ public final class DecoySalts {
             ScramVerifier.hmac(key.getBytes(UTF_8), username), ScramVerifier.SALT_BYTES);
   }
 
-  /// If several nodes do this at once, the store keeps the first key.
+  /// Creates and stores the key. If several nodes do this concurrently, the store keeps the first
+  /// key.
   private CompletableFuture<@Nullable Void> createKey() {
     CompletableFuture<@Nullable Void> last = requireNonNull(creation.get());
     var next = new CompletableFuture<@Nullable Void>();

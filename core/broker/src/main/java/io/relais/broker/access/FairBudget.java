@@ -3,13 +3,13 @@ package io.relais.broker.access;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A limit that nobody can use up alone. Each holder may have as much as is left for all others. So
-/// a single holder gets half, and with more holders each gets less, and there is always room for a
-/// new one. A holder is, for example, an address or an account.
+/// A budget that no single holder can use up. A holder, such as an address or an account, may hold
+/// at most as much as remains free. A single holder therefore gets half of the budget, each of
+/// several holders gets less, and there is always room for a new holder.
 ///
-/// Everything that was taken must be given back exactly once.
+/// Everything that is taken must be given back exactly once.
 ///
-/// Owner: any thread. Limits: an entry for each holder that uses something.
+/// Owner: any thread. Limits: one entry per holder that has taken something.
 public final class FairBudget {
   private final AtomicLong left;
   private final ConcurrentHashMap<String, Long> taken = new ConcurrentHashMap<>();
@@ -19,7 +19,7 @@ public final class FairBudget {
   }
 
   /// @param holder an address from [Client#network], or an account
-  /// @return false if there is not enough room. Then nothing changes
+  /// @return false if there is not enough room, in which case nothing is taken
   public boolean take(String holder, long amount) {
     long rest = left.addAndGet(-amount);
     if (taken.merge(holder, amount, Long::sum) <= rest) {
@@ -34,7 +34,7 @@ public final class FairBudget {
     left.addAndGet(amount);
   }
 
-  /// What is left for all holders together.
+  /// Returns the amount that is still free.
   long left() {
     return left.get();
   }

@@ -4,9 +4,10 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// The filter of an access rule for one client, with its names inserted. These names are compared
-/// literally. A user called `+` does not get a wildcard, one called `a/b` does not match two
-/// levels, and a client called `$SYS` gets none of the broker's topics.
+/// The filter of an access rule for one client, with the client's user name and client ID inserted.
+/// The inserted names are compared literally: a user named `+` does not get a wildcard, a user
+/// named `a/b` does not match two levels, and a client named `$SYS` gets none of the broker's
+/// topics.
 ///
 /// Owner: immutable.
 public final class FilterPattern {
@@ -28,7 +29,7 @@ public final class FilterPattern {
     return filter.contains(USER) || filter.contains(CLIENT);
   }
 
-  /// For a filter without `%u` and `%c`.
+  /// Creates the pattern for a filter that contains neither `%u` nor `%c`.
   public static FilterPattern of(String filter) {
     String[] levels = filter.split("/", -1);
     boolean[] wild = new boolean[levels.length];
@@ -38,7 +39,8 @@ public final class FilterPattern {
     return new FilterPattern(levels, wild);
   }
 
-  /// @param isWildcard for each level; the other levels are compared literally
+  /// @param isWildcard tests whether the level at an index is a wildcard. The other levels are
+  ///   compared literally
   public static FilterPattern ofLevels(List<String> levels, IntPredicate isWildcard) {
     boolean[] wild = new boolean[levels.size()];
     for (int i = 0; i < wild.length; i++) {
@@ -63,7 +65,8 @@ public final class FilterPattern {
     return pattern;
   }
 
-  /// In one pass, so that a name that contains `%c` stays as it is.
+  /// Replaces `%u` and `%c` in a single pass, so that a name that itself contains `%c` is not
+  /// expanded.
   private static @Nullable String withNames(String level, Client client) {
     var text = new StringBuilder();
     for (int at = 0; at < level.length(); ) {
@@ -89,7 +92,7 @@ public final class FilterPattern {
     return covers(topic, false);
   }
 
-  /// Whether it matches all topics that a filter matches.
+  /// Whether this pattern matches all topics that the given filter matches.
   public boolean coversFilter(String filter) {
     return covers(filter, true);
   }
@@ -112,7 +115,7 @@ public final class FilterPattern {
           isFilter && end - from == 1 && (other.charAt(from) == '+' || other.charAt(from) == '#');
       if (wild[i]) {
         if (otherIsWild && other.charAt(from) == '#') {
-          return i == 0 && levels.length == 2 && isRest(1); // `+/#` is all of `#`
+          return i == 0 && levels.length == 2 && isRest(1); // `+/#` matches the same topics as `#`
         }
       } else if (otherIsWild || !isText(levels[i], other, from, end)) {
         return false;
@@ -121,7 +124,7 @@ public final class FilterPattern {
     }
   }
 
-  /// Whether there is a topic that both match.
+  /// Whether some topic matches both this pattern and the given filter.
   public boolean overlaps(String filter) {
     boolean system = filter.startsWith("$");
     boolean otherBeginsWild = filter.startsWith(ONE) || filter.startsWith(REST);
@@ -140,7 +143,7 @@ public final class FilterPattern {
       int end = slash < 0 ? filter.length() : slash;
       boolean single = end - from == 1;
       if (single && filter.charAt(from) == '#') {
-        return true; // `a/#` takes in `a` too
+        return true; // `a/#` also matches `a`
       }
       if (i == levels.length) {
         return false;

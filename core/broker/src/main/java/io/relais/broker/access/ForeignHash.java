@@ -7,24 +7,24 @@ import java.security.SecureRandom;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/// A password hash of mosquitto_passwd. `$6$salt$hash` is SHA-512 of password and salt.
-/// `$7$iterations$salt$hash` is PBKDF2 with HMAC-SHA512. Salt and hash are Base64.
+/// A password hash in the format of mosquitto_passwd. `$6$salt$hash` is the SHA-512 of the password
+/// and salt. `$7$iterations$salt$hash` is PBKDF2 with HMAC-SHA512. The salt and hash are in Base64.
 ///
 /// Owner: immutable.
 ///
-/// @param iterations 0: a single SHA-512
+/// @param iterations the PBKDF2 iteration count, or 0 for a single SHA-512
 record ForeignHash(int iterations, byte[] salt, byte[] hash) {
   /// With more iterations, a check would take seconds.
   static final int ITERATIONS_MAX = 1_000_000;
 
-  /// Up to here, a check takes about a millisecond.
+  /// Up to this iteration count, a check takes about a millisecond.
   static final int QUICK_ITERATIONS = 1_000;
 
   static final String SHA_512 = "$6$";
   static final String PBKDF2 = "$7$";
   private static final int HASH_BYTES = 64;
   private static final int SALT_BYTES_MAX = 1_024;
-  private static final int SALT_BYTES = 12; // mosquitto 2.0 reads no other length
+  private static final int SALT_BYTES = 12; // Mosquitto 2.0 accepts only this length
   private static final SecureRandom RANDOM = new SecureRandom();
 
   static ForeignHash of(String password, int iterations) {
@@ -75,7 +75,7 @@ record ForeignHash(int iterations, byte[] salt, byte[] hash) {
         return iterations;
       }
     } catch (NumberFormatException e) {
-      // said below
+      // reported below
     }
     throw new IllegalArgumentException(
         "needs an iteration count from 1 to %d".formatted(ITERATIONS_MAX));
@@ -126,6 +126,6 @@ record ForeignHash(int iterations, byte[] salt, byte[] hash) {
 
   @Override
   public String toString() {
-    return "ForeignHash"; // no hash in logs
+    return "ForeignHash"; // keeps the hash out of logs
   }
 }

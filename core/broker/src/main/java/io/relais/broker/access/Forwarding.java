@@ -10,9 +10,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What the headers of an HTTP request tell about proxies. MQTT and the API share this rule.
+/// Detects proxies, and finds the client's address, from the headers of an HTTP request. MQTT and
+/// the API share these rules.
 public final class Forwarding {
-  /// Like `X-Forwarded-For`, `X-Real-IP`, `CF-Connecting-IP` and `X-Envoy-External-Address`.
+  /// Matches the names of headers that proxies add, such as `X-Forwarded-For`, `X-Real-IP`,
+  /// `CF-Connecting-IP` and `X-Envoy-External-Address`.
   private static final Pattern SIGN =
       Pattern.compile(
           "via|.*forwarded.*|.*(real|client|connecting|remote|originating|viewer)-?(ip(v6)?|addr(ess)?)|x-(envoy|nginx)-.*|cdn-loop",
@@ -23,10 +25,12 @@ public final class Forwarding {
 
   private Forwarding() {}
 
-  /// Whether a request that arrives over loopback shows a sign of a proxy.
+  /// Whether a request that arrives over loopback appears to come through a proxy.
   ///
-  /// @param isHttp11 nginx asks in 1.0 unless it is told otherwise
-  /// @param host also tells of a website that reaches loopback by DNS rebinding
+  /// @param isHttp11 whether the request uses HTTP/1.1. By default, nginx forwards requests as HTTP
+  ///   1.0
+  /// @param host the `Host` header. It also reveals a website that reaches loopback through DNS
+  ///   rebinding
   public static boolean isShown(
       boolean isHttp11, Collection<String> headerNames, @Nullable String host) {
     return !isHttp11
@@ -46,10 +50,11 @@ public final class Forwarding {
     return colon > text.lastIndexOf(']') ? text.substring(0, colon) : text;
   }
 
-  /// The last address that is not a trusted proxy. The client can invent those before it.
+  /// Returns the last forwarded address that is not a trusted proxy. The client can forge the
+  /// addresses before that one.
   ///
-  /// @param header gives the lines of a header
-  /// @return null if the headers have none
+  /// @param header returns the lines of the header with a given name
+  /// @return null if the headers contain no address
   public static @Nullable InetAddress client(
       Function<String, List<String>> header, Predicate<InetAddress> isTrusted) {
     List<String> lines =
@@ -77,8 +82,8 @@ public final class Forwarding {
     return client;
   }
 
-  /// Reads `192.0.2.1:4711`, `[2001:db8::1]:4711`, both without a port, and `for="…"` of RFC 7239.
-  /// A zone like `%eth0` names an interface of the proxy, and is left out.
+  /// Parses `192.0.2.1:4711` or `[2001:db8::1]:4711`, with or without the port, and the `for="…"`
+  /// syntax of RFC 7239. A zone such as `%eth0` names an interface of the proxy, and is ignored.
   private static @Nullable InetAddress address(String hop) {
     Matcher named = FOR.matcher(hop);
     String text = (named.find() ? named.group(1) : hop).replaceAll("\"|%[\\w.-]+", "").strip();

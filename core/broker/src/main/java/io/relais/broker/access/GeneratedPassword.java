@@ -3,8 +3,8 @@ package io.relais.broker.access;
 import java.security.SecureRandom;
 import java.util.regex.Pattern;
 
-/// A password with 130 random bits. Nobody can guess it, so a single SHA-512 protects it. It has
-/// only 29 characters and needs no quotes, for the sake of small devices.
+/// A password with 130 random bits. It cannot be guessed, so a single SHA-512 is enough to protect
+/// it. To suit small devices, it has only 29 characters and needs no quoting.
 ///
 /// Owner: immutable.
 public record GeneratedPassword(String password, String hash) {
@@ -29,6 +29,6 @@ public record GeneratedPassword(String password, String hash) {
 
   @Override
   public String toString() {
-    return "GeneratedPassword"; // no password in logs
+    return "GeneratedPassword"; // keeps the password out of logs
   }
 }

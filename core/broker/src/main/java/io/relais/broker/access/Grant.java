@@ -9,20 +9,21 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What a source of authentication says about a client, in addition to its name.
+/// What an authentication source reports about a client, in addition to the user name.
 ///
 /// Owner: immutable.
 ///
-/// @param expiresAtMillis when the connection must end, in Unix time; `Long.MAX_VALUE`: never
-/// @param rules access rules for this client only; null: the general ones apply
+/// @param expiresAtMillis when the connection must end, in Unix time, or `Long.MAX_VALUE` for no
+///   limit
+/// @param rules access rules for this client only, or null if the general rules apply
 /// @param groups the groups of the client
-/// @param origin where its user is stored
+/// @param origin where the client's user is stored
 public record Grant(
     long expiresAtMillis, @Nullable Rules rules, Set<String> groups, Origin origin) {
 
   /// Where the user is stored.
   public enum Origin {
-    /// In the store, which also has its current groups.
+    /// In the store, which also holds the user's current groups.
     STORED_USER,
     /// In the password file.
     FILE_USER,
@@ -47,7 +48,7 @@ public record Grant(
     groups = Set.copyOf(groups);
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   public Grant(
       long expiresAtMillis, @Nullable Rules rules, Set<String> groups, boolean ofStoredUser) {
     this(expiresAtMillis, rules, groups, ofStoredUser ? Origin.STORED_USER : Origin.ELSEWHERE);
@@ -57,21 +58,22 @@ public record Grant(
     this(expiresAtMillis, rules, Set.of(), Origin.ELSEWHERE);
   }
 
-  /// @param groupsJson parsed JSON; null: no groups
-  /// @throws IllegalArgumentException if it is invalid. The message says why, without values
+  /// @param groupsJson the groups as parsed JSON, or null if there are none
+  /// @throws IllegalArgumentException if the JSON is invalid. The message says why, without quoting
+  ///   values
   public Grant withGroups(@Nullable Object groupsJson) {
     return groupsJson == null
         ? this
         : new Grant(expiresAtMillis, rules, Groups.read(groupsJson), origin);
   }
 
-  /// With the current groups of a user in the store.
+  /// Returns a copy for a user in the store, with that user's current groups.
   public Grant ofUserIn(Collection<String> now) {
     return new Grant(expiresAtMillis, rules, Set.copyOf(now), Origin.STORED_USER);
   }
 
-  /// When the connection must end, in log time. It lasts as long as the system clock says at the
-  /// login, even if that clock changes later.
+  /// Returns when the connection must end, in log time. The remaining duration is computed from the
+  /// system clock at login, so later changes of that clock have no effect.
   ///
   /// @param logMillis the current log time
   /// @param unixMillis the current Unix time
@@ -88,7 +90,8 @@ public record Grant(
   /// Reads access rules from JSON: up to three lists of filters.
   ///
   /// @param acl parsed JSON: maps, lists and strings
-  /// @throws IllegalArgumentException if it is invalid. The message says why, without values
+  /// @throws IllegalArgumentException if the JSON is invalid. The message says why, without quoting
+  ///   values
   static Rules rules(Object acl) {
     if (!(acl instanceof Map<?, ?> lists)) {
       throw new IllegalArgumentException("it is not an object " + SHAPE);
@@ -118,7 +121,7 @@ public record Grant(
     }
     for (Object filter : list) {
       if (!(filter instanceof String text) || Rule.problemWithFilter(text) != null) {
-        continue; // the entries only allow, so it is safe to leave one out
+        continue; // entries only grant access, so it is safe to skip an invalid entry
       }
       if (rules.size() == FILTERS_MAX) {
         throw new IllegalArgumentException("it has more than " + FILTERS_MAX + " filters");

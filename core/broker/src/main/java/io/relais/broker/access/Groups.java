@@ -41,11 +41,12 @@ public final class Groups {
         : null;
   }
 
-  /// Reads groups from a token, a service or a directory: a list of names, or a single one. It
-  /// leaves out what no rule could name, unless nothing else is there.
+  /// Reads groups from a token, a service or a directory: a list of names, or a single name. Skips
+  /// values that are not valid group names, but fails if all values are invalid.
   ///
   /// @param json parsed JSON
-  /// @throws IllegalArgumentException if it is invalid. The message says why, without values
+  /// @throws IllegalArgumentException if the JSON is invalid. The message says why, without quoting
+  ///   values
   static Set<String> read(Object json) {
     List<String> names = new ArrayList<>();
     List<?> all = json instanceof List<?> list ? list : List.of(json);
@@ -65,7 +66,7 @@ public final class Groups {
     return Set.copyOf(names);
   }
 
-  /// The organizational units in a certificate that TLS has checked.
+  /// Returns the organizational units in a certificate that TLS has verified.
   static Set<String> of(@Nullable X509Certificate certificate) {
     return certificate == null
         ? Set.of()

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The policy of an application, whose exceptions become [Policy.Verdict#FAILED].
+/// Wraps an application's policy, and converts its exceptions to [Policy.Verdict#FAILED].
 record GuardedPolicy(Policy policy) implements Policy {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedPolicy.class);
 

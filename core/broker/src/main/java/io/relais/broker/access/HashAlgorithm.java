@@ -1,10 +1,10 @@
 package io.relais.broker.access;
 
-/// How new passwords are hashed. The names are those of `mosquitto_passwd -H`.
+/// How new passwords are hashed. The names match the values of `mosquitto_passwd -H`.
 public enum HashAlgorithm {
   /// Slow on purpose, so it protects weak passwords too.
   ARGON2ID,
-  /// Quick. It protects only passwords that nobody can guess.
+  /// Fast, so it protects only passwords that cannot be guessed.
   SHA512_PBKDF2;
 
   public String hash(String password) {

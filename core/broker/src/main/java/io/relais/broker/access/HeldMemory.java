@@ -8,40 +8,46 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Limits the memory of unfinished things on one event loop: handshakes, logins and incomplete
-/// packets. If there is no more room, the oldest holder must go. So clients that never finish
-/// cannot block others. But each holder has at least [#TIMEOUT_NANOS], because otherwise nobody
-/// could finish in a rush. If all are newer than that, the new one must go. If a holder keeps
-/// sending, [#checkProgress] gives it more time.
+/// Limits the memory that unfinished handshakes, logins and packets hold on one event loop. When
+/// there is no more room, the oldest holder is evicted, so clients that never finish cannot block
+/// others. However, each holder gets at least [#TIMEOUT_NANOS], because otherwise no client could
+/// finish during a surge. If all holders are newer than that, the holder that requests memory is
+/// evicted instead. If a holder keeps sending, [#checkProgress] gives it more time.
 ///
-/// All loops share one [Budget]. A loop cannot end the holders of another loop, so it may exceed
-/// the budget by what they have held for too long. The other loops then end these holders.
+/// All loops share one [Budget]. A loop cannot evict the holders of another loop, so it may exceed
+/// the budget by the amount that the overdue holders of other loops use. The other loops then evict
+/// those holders.
 ///
-/// Owner: the event loop. Limits: each holder counts for at most half of the budget, so a very
-/// large one is still possible. The budget is exceeded by at most half.
+/// Owner: the event loop. Limits: each holder is charged at most half of the budget, so that a very
+/// large holder still fits. The budget is exceeded by at most half.
 public final class HeldMemory {
   static final long TIMEOUT_NANOS = 2_000_000_000;
-  private static final int CHECKS_MAX = 128; // in which all has to come
+  // a holder must progress fast enough to finish within this many checks
+  private static final int CHECKS_MAX = 128;
 
-  /// Uses memory.
+  /// A user of memory, such as a connection with an unfinished handshake, login or packet.
   public interface Holder {
-    /// Others need the memory. The holder must release it and end its connection.
+    /// Called when the holder is evicted because others need the memory. The holder must release
+    /// the memory and close its connection.
     void onCrowdedOut();
 
-    /// How much has been received of the unfinished thing.
+    /// Returns how much of the unfinished handshake, login or packet has been received.
     default long received() {
       return 0;
     }
   }
 
-  /// @param received the amount when its time started
+  /// @param received the value of `Holder.received()` when the holder's timeout last started
   private record Held(long bytes, long sinceNanos, long received) {}
 
+  /// The memory budget that all loops share.
+  ///
   /// Owner: any thread.
   public static final class Budget {
     private final long max;
     private final ByteBudget bytes;
-    private final AtomicLong overdue = new AtomicLong(); // of holders whose time is over
+    // bytes used by holders whose timeout has passed
+    private final AtomicLong overdue = new AtomicLong();
 
     public Budget(long max) {
       this.max = max;
@@ -56,12 +62,11 @@ public final class HeldMemory {
   private final long max;
   private final Budget budget;
   private final LongSupplier nanoTime;
-  private final LinkedHashMap<Holder, Held> holders =
-      new LinkedHashMap<>(); // who began first, first
+  private final LinkedHashMap<Holder, Held> holders = new LinkedHashMap<>(); // oldest first
 
-  private long overdueBytes; // this loop's part of the budget's
+  private long overdueBytes; // this loop's share of `budget.overdue`
 
-  /// With a budget of its own.
+  /// Creates an instance with its own budget.
   public HeldMemory(long max, LongSupplier nanoTime) {
     this(new Budget(max), nanoTime);
   }
@@ -72,7 +77,7 @@ public final class HeldMemory {
     this.nanoTime = nanoTime;
   }
 
-  /// The memory that all loops use. Any thread.
+  /// Returns the memory that all loops use. May be called from any thread.
   public long bytes() {
     return budget.usedBytes();
   }
@@ -83,7 +88,7 @@ public final class HeldMemory {
 
   /// Sets how much memory a holder uses in total.
   ///
-  /// @return false if there is no room. Then the holder must end
+  /// @return false if there is no room, in which case the holder is evicted
   public boolean hold(Holder holder, long bytes) {
     Held before = holders.get(holder);
     long oldBytes = before == null ? 0 : before.bytes;
@@ -107,7 +112,7 @@ public final class HeldMemory {
     return true;
   }
 
-  /// The holder has finished something and starts with the next.
+  /// Restarts the timeout of a holder that has finished one item and is starting the next.
   public void beginAnew(Holder holder) {
     beginAnew(holder, 0);
   }
@@ -119,9 +124,9 @@ public final class HeldMemory {
     }
   }
 
-  /// Called every second. Gives more time to holders that have received enough since the last time,
-  /// so that slow connections can finish. Enough means a part of what they use. Otherwise a byte
-  /// from time to time would be enough.
+  /// Restarts the timeout of holders that have made enough progress, so that slow connections can
+  /// finish. Called every second. The required progress is a fraction of the holder's memory,
+  /// because otherwise an occasional byte would be enough.
   public void checkProgress() {
     List<Holder> progressing = new ArrayList<>();
     holders.forEach(
@@ -149,7 +154,8 @@ public final class HeldMemory {
     return true;
   }
 
-  /// Called several times per second.
+  /// Evicts overdue holders while the shared budget is exceeded, and publishes this loop's overdue
+  /// bytes to the other loops. Called several times per second.
   public void makeRoomForOtherLoops() {
     boolean hasMore = true;
     while (hasMore && bytes() > max) {
@@ -165,7 +171,7 @@ public final class HeldMemory {
     }
   }
 
-  /// @return false if the oldest holder may stay
+  /// @return false if there is no holder that may be evicted
   private boolean crowdOutOldest(@Nullable Holder spared) {
     Map.Entry<Holder, Held> first = holders.firstEntry();
     if (first == null || first.getKey() == spared || !isOverdue(first.getValue())) {
@@ -180,7 +186,7 @@ public final class HeldMemory {
   }
 
   private void crowdOut(Holder holder) {
-    release(holder); // first: what follows may need room itself
+    release(holder); // release first, because the callback may need memory itself
     holder.onCrowdedOut();
   }
 }

@@ -37,11 +37,11 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Asks an HTTP service whether a client may connect. If there is no clear answer, the client is
-/// refused.
+/// Queries an HTTP service to decide whether a client may connect. If there is no valid response,
+/// the client is refused.
 ///
-/// Owner: any thread. Limits: [#ASKED_MAX] requests at once, divided fairly between addresses, and
-/// answers of 64 KiB.
+/// Owner: any thread. Limits: [#ASKED_MAX] concurrent requests, divided fairly between addresses,
+/// and responses of up to 64 KiB.
 public final class HttpSource implements AuthenticationSource, AutoCloseable {
   public static final int ASKED_MAX = 1_000;
 
@@ -60,8 +60,8 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
   private final FairBudget questions = new FairBudget(ASKED_MAX);
   private final Interval warnings = new Interval(Clock.SYSTEM, Duration.ofSeconds(10));
 
-  /// @param timeout the time for a whole answer
-  /// @param tls null: trusts the authorities of the JDK
+  /// @param timeout the time limit for the complete response
+  /// @param tls the TLS context, or null to trust the JDK's default CAs
   public HttpSource(
       URI url, Duration timeout, @Nullable SSLContext tls, Map<String, String> headers) {
     this.url = url;
@@ -103,7 +103,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
       ask(url, requestBody, username, address, reply);
       return;
     }
-    // The name must be looked up first, and a loop must not wait for that.
+    // The host name must be resolved first, which must not block a loop.
     Threads.light()
         .start(
             () -> {
@@ -135,7 +135,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
             (response, failure) -> response == null ? failed(failure) : judge(username, response))
         .whenComplete(
             (answer, error) -> {
-              exchange.cancel(true); // where it is not over
+              exchange.cancel(true); // aborts the request if it is still running
               questions.giveBack(address, 1);
               reply.accept(error == null ? answer : failed(error));
             });
@@ -172,7 +172,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
     Map<?, ?> response;
     try {
       response = JSON.readValue(body, Map.class);
-    } catch (JacksonException e) { // its message quotes the answer
+    } catch (JacksonException e) { // do not log the exception's message, which quotes the response
       response = null;
     }
     if (response == null) {
@@ -209,7 +209,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
   }
 
   private Answer failed(Throwable failure) {
-    // The client's timer and ours end at the same time, and either can be first.
+    // The HTTP client's timeout and ours expire at the same time, so either can fire first.
     boolean timedOut =
         failure instanceof TimeoutException || failure.getCause() instanceof HttpTimeoutException;
     return unclear(

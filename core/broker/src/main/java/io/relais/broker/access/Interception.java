@@ -4,23 +4,23 @@ import io.relais.protocol.ReasonCode;
 import io.relais.storage.Message;
 import java.util.function.Consumer;
 
-/// Changes or refuses the messages of clients. It is called on a loop, so it must not wait there.
+/// Changes or refuses the messages of clients. Called on a loop, so it must not block there.
 public interface Interception {
   sealed interface Result {}
 
-  /// @param message has the QoS of the one that was given
+  /// @param message the message to publish, with the same QoS as the original
   record Passed(Message message) implements Result {}
 
-  /// @param why for operators and the client
+  /// @param why the explanation for operators and the client
   record Refused(ReasonCode reason, String why) implements Result {}
 
   /// Nothing was decided, so the client must send the message again.
   record Failed(String why) implements Result {}
 
-  /// Whether messages to this topic must go through [#intercept].
+  /// Whether messages on this topic must go through [#intercept].
   boolean wants(String topic);
 
-  /// @param payloadBytesMax the limit for a changed payload
-  /// @param callback is called exactly once, from any thread
+  /// @param payloadBytesMax the maximum size of a changed payload
+  /// @param callback receives the result exactly once, from any thread
   void intercept(Client client, Message message, int payloadBytesMax, Consumer<Result> callback);
 }

@@ -41,11 +41,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A set of public keys (RFC 7517) from a URL or a file. It is fetched from time to time, and when
+/// A set of public keys (RFC 7517) from a URL or a file. The set is fetched periodically, and when
 /// a token names an unknown key. If fetching fails, the old keys stay in use.
 ///
-/// Owner: the thread `relais-keys` replaces `keys`, any thread may read it. Limits: 1 MiB,
-/// [#KEYS_MAX] keys, and five seconds to fetch them. [Authentication] limits how many tokens wait.
+/// Owner: the thread `relais-keys` replaces `keys`, and any thread may read that field. Limits: 1
+/// MiB, [#KEYS_MAX] keys, and five seconds to fetch them. [Authentication] limits how many tokens
+/// can wait.
 final class JwkSet implements TokenKeys {
   static final int BYTES_MAX = 1 << 20;
   static final int KEYS_MAX = 100;
@@ -54,7 +55,7 @@ final class JwkSet implements TokenKeys {
   private static final Logger LOG = LoggerFactory.getLogger(JwkSet.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /// The part before the 32 bytes of an Ed25519 key in its X.509 form (RFC 8410).
+  /// The prefix that precedes the 32 bytes of an Ed25519 key in its X.509 encoding (RFC 8410).
   private static final byte[] ED25519_BEGIN = HexFormat.of().parseHex("302a300506032b6570032100");
 
   /// Reads the text of the set.
@@ -67,13 +68,13 @@ final class JwkSet implements TokenKeys {
   private final @Nullable HttpClient http;
   private final long pauseNanos;
   private final ScheduledThreadPoolExecutor thread;
-  private volatile @Nullable List<TokenKey> keys; // null: never fetched
+  private volatile @Nullable List<TokenKey> keys; // null until the first successful fetch
 
   // Used only by the thread `relais-keys`.
   private boolean fetched;
   private long fetchedNanos;
 
-  /// @param refresh how often to fetch it
+  /// @param refresh how often to fetch the key set
   static JwkSet at(URI url, Duration refresh, Duration unknownKeyPause) {
     return at(url, null, refresh, unknownKeyPause);
   }
@@ -117,8 +118,8 @@ final class JwkSet implements TokenKeys {
     }
   }
 
-  /// Runs on the thread `relais-keys`. Tokens that waited while the set was fetched find the new
-  /// keys.
+  /// Looks up the keys again, and fetches the set if necessary. Runs on the thread `relais-keys`,
+  /// so tokens that waited during a fetch find the new keys.
   private Found fetchAndFind(JWSHeader header) {
     List<TokenKey> matching = fitting(header);
     boolean found = matching != null && !matching.isEmpty();
@@ -149,10 +150,11 @@ final class JwkSet implements TokenKeys {
       keys = read;
       LOG.debug("Fetched {} token signing keys from {}", read.size(), where);
     } catch (InterruptedException unused) {
-      Thread.currentThread().interrupt(); // the node ends
+      Thread.currentThread().interrupt(); // the node is stopping
     } catch (IOException e) {
       warn(e.getMessage());
-    } catch (ParseException | RuntimeException unused) { // its message quotes what was read
+      // do not log the exception's message, which quotes the content
+    } catch (ParseException | RuntimeException unused) {
       warn("this is not a key set (JWKS)");
     } finally {
       fetchedNanos = System.nanoTime();
@@ -199,7 +201,8 @@ final class JwkSet implements TokenKeys {
         }
       } catch (GeneralSecurityException | JOSEException e) {
         LOG.warn("Cannot use a key from {}: {}", where, e.getMessage());
-      } catch (RuntimeException unused) { // its message quotes the key
+        // do not log the exception's message, which quotes the key
+      } catch (RuntimeException unused) {
         damaged++;
       }
     }
@@ -212,8 +215,8 @@ final class JwkSet implements TokenKeys {
     return List.copyOf(usable);
   }
 
-  /// @return null if this kind of key is not supported, for example a secret, which nobody should
-  ///   publish
+  /// @return null if this type of key is not supported, for example a symmetric secret, which
+  ///   should never be published
   private static @Nullable TokenKey usable(JWK jwk) throws JOSEException, GeneralSecurityException {
     PublicKey publicKey =
         switch (jwk) {

@@ -23,12 +23,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Accepts clients with a signed token (JWT, RFC 7519) as password. If the password is not a token,
-/// other sources are asked. Error messages do not contain the token.
+/// Accepts clients whose password is a signed token (JWT, RFC 7519). If the password is not a
+/// token, the other sources are queried. Error messages do not contain the token.
 ///
-/// Signatures are checked on other threads, because this can take a millisecond.
+/// Signatures are verified on worker threads, because verification can take a millisecond.
 ///
-/// Owner: any thread. Limits: tokens of [#TOKEN_BYTES_MAX]. [Authentication] limits how many wait.
+/// Owner: any thread. Limits: tokens of up to [#TOKEN_BYTES_MAX] bytes. [Authentication] limits how
+/// many tokens can wait.
 public final class JwtSource implements AuthenticationSource, AutoCloseable {
   public static final int TOKEN_BYTES_MAX = 16 * 1024;
 
@@ -37,15 +38,15 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
   private static final int THREADS = 2;
   private static final long NEVER = Long.MAX_VALUE;
 
-  /// The checks of a token, in addition to its signature.
+  /// The checks that a token must pass, in addition to its signature.
   ///
-  /// @param inUsername whether clients send the token as user name, not as password
-  /// @param issuer the required `iss`; null: any
-  /// @param audience a required value in `aud`; null: any
-  /// @param usernameClaim contains the user name
-  /// @param aclClaim contains the access rules of the client, if it exists
-  /// @param groupsClaim contains the groups of the client, if it exists
-  /// @param clientIdClaim contains the allowed client IDs; null: any
+  /// @param inUsername whether clients send the token as the user name instead of the password
+  /// @param issuer the required `iss`, or null to accept any issuer
+  /// @param audience a required value in `aud`, or null to accept any audience
+  /// @param usernameClaim the claim that contains the user name
+  /// @param aclClaim the optional claim that contains the client's access rules
+  /// @param groupsClaim the optional claim that contains the client's groups
+  /// @param clientIdClaim the claim that contains the allowed client IDs, or null to allow any ID
   /// @param requireExpiry whether to refuse tokens without `exp`
   public record Checks(
       boolean inUsername,
@@ -70,27 +71,27 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     workers = new Workers("relais-tokens-", THREADS);
   }
 
-  /// For tokens with HMAC.
+  /// Creates a source for tokens that are signed with HMAC.
   ///
-  /// @throws IOException with the file and the problem
+  /// @throws IOException if the secret cannot be read. The message names the file and the problem
   public static JwtSource withSecret(Path file, Checks checks, InstantSource clock)
       throws IOException {
     return new JwtSource(new TokenKeys.FixedKey(TokenKey.readSecret(file)), checks, clock);
   }
 
-  /// For tokens that are signed with a single key.
+  /// Creates a source for tokens that are signed with a single key.
   ///
   /// @param file a PEM file
-  /// @throws IOException with the file and the problem
+  /// @throws IOException if the key cannot be read. The message names the file and the problem
   public static JwtSource withPublicKey(Path file, Checks checks, InstantSource clock)
       throws IOException {
     return new JwtSource(new TokenKeys.FixedKey(TokenKey.readPublic(file)), checks, clock);
   }
 
-  /// For tokens that are signed with a key from a set.
+  /// Creates a source for tokens that are signed with a key from a key set (JWKS).
   ///
   /// @param refresh how often to fetch the set
-  /// @param tls null: trusts the authorities of the JDK
+  /// @param tls the TLS context, or null to trust the JDK's default CAs
   public static JwtSource withKeysAt(
       URI url, @Nullable SSLContext tls, Duration refresh, Checks checks, InstantSource clock) {
     return new JwtSource(JwkSet.at(url, tls, refresh, JwkSet.UNKNOWN_KEY_PAUSE), checks, clock);
@@ -126,8 +127,8 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     }
   }
 
-  /// A token has three parts with dots between them, and the first one is a JSON object. A password
-  /// could have two dots too.
+  /// Whether the text looks like a token: three parts separated by dots, of which the first is a
+  /// JSON object. The dots alone are not enough, because a password could contain two dots too.
   private static boolean isToken(String text) {
     int first = text.indexOf('.');
     int second = text.indexOf('.', first + 1);
@@ -138,7 +139,7 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
       byte[] begin = Base64.getUrlDecoder().decode(text.substring(0, 4));
       return begin[0] == '{';
     } catch (IllegalArgumentException e) {
-      return false; // not the letters of a token
+      return false; // not valid Base64url
     }
   }
 
@@ -150,7 +151,8 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     SignedJWT token;
     try {
       token = SignedJWT.parse(text);
-    } catch (ParseException | RuntimeException e) { // their messages quote it
+      // do not pass on the exception's message, which quotes the token
+    } catch (ParseException | RuntimeException e) {
       reply.accept(refused("the token is malformed or not signed"));
       return;
     }
@@ -182,10 +184,12 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
         }
       }
       return refused("the token has an invalid signature");
-    } catch (ParseException unused) { // its message quotes it
+      // do not pass on the exception's message, which quotes the token
+    } catch (ParseException unused) {
       return refused("the token has malformed claims");
-    } catch (RuntimeException e) { // what happens here must end in an answer
-      LOG.error("Cannot check a token: {}", e.getClass().getName()); // not what it quotes
+    } catch (RuntimeException e) { // the login must get an answer, whatever fails
+      // omit the message, which may quote the token
+      LOG.error("Cannot check a token: {}", e.getClass().getName());
       return refused("the token cannot be checked");
     }
   }
@@ -194,7 +198,7 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     try {
       return key.signed(token);
     } catch (JOSEException | GeneralSecurityException e) {
-      return false; // a signature that is none
+      return false; // malformed signature
     }
   }
 
@@ -250,7 +254,8 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     }
   }
 
-  /// A name can be a path, like `realm_access.roles`. A claim whose own name has dots comes first.
+  /// Returns the value of a claim. The name can be a path, like `realm_access.roles`. A claim whose
+  /// own name contains the dots takes precedence.
   public static @Nullable Object claim(Map<?, ?> claims, String name) {
     Object found = claims.get(name);
     for (int dot = name.lastIndexOf('.');
@@ -263,7 +268,8 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     return found;
   }
 
-  /// @param claimValue a pattern or a list of patterns. Anything else allows nothing
+  /// @param claimValue a client ID pattern or a list of patterns. Any other value allows no client
+  ///   ID
   private static boolean mayUse(String clientId, String username, @Nullable Object claimValue) {
     List<?> patterns =
         claimValue instanceof List<?> list
@@ -281,8 +287,9 @@ public final class JwtSource implements AuthenticationSource, AutoCloseable {
     return date == null ? absent : date.toInstant().toEpochMilli();
   }
 
-  /// The connection ends when the token expires. If the token has just expired and was still
-  /// accepted, the connection ends when it would no longer be accepted.
+  /// Returns when the connection must end, which is normally when the token expires. If the token
+  /// has already expired but was accepted within the leeway, the connection ends when the leeway
+  /// does.
   private static long end(long expires, long now) {
     return expires > now ? expires : expires + LEEWAY_MILLIS;
   }

@@ -6,7 +6,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 
-/// SHA-256 of texts, with a random key that never leaves the memory.
+/// Computes the SHA-256 of strings, with a random key that exists only in memory.
 ///
 /// Owner: immutable.
 final class KeyedHash {
@@ -32,7 +32,7 @@ final class KeyedHash {
     return digest.digest();
   }
 
-  /// The first 64 bits.
+  /// Returns the first 64 bits of the hash.
   long shortOf(String... parts) {
     return ByteBuffer.wrap(of(parts)).getLong();
   }

@@ -7,14 +7,15 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The current access rules, and the policies besides them. All of them must allow something. They
-/// can change while clients are connected; call [#forClient] again then. If a client's login came
-/// with its own rules, they replace the general ones, except for whether it may connect.
+/// The current access rules together with the other policies. An action is allowed only if all of
+/// them allow it. They can change while clients are connected, and [#forClient] must then be called
+/// again. If a client's login came with its own rules, those replace the general rules, except for
+/// deciding whether the client may connect.
 ///
-/// Owner: its lock for changes. Any thread may ask.
+/// Owner: this object's lock guards changes. Any thread may query.
 public final class LivePolicy implements Policy {
-  /// @param rules what the rules of a login replace
-  /// @param rest all of `others` in one
+  /// @param rules the general rules, which a login's own rules replace
+  /// @param rest all policies in `others`, combined into one
   private record Now(Policy rules, List<NamedPolicy> others, Policy rest) {
     Policy rulesFor(Client client) {
       return Objects.requireNonNullElse(client.grant().rules(), rules);
@@ -26,7 +27,7 @@ public final class LivePolicy implements Policy {
   private List<NamedPolicy> ofPlugins = List.of();
   private volatile Now now;
 
-  /// @param hostPolicy that of the program that embeds the node
+  /// @param hostPolicy the policy of the program that embeds the node
   public LivePolicy(Policy hostPolicy) {
     this.ofHost = hostPolicy;
     now = combine(rules, hostPolicy, ofPlugins);
@@ -52,7 +53,8 @@ public final class LivePolicy implements Policy {
     setOfPlugins(Stream.concat(ofPlugins.stream(), Stream.of(policy)).toList());
   }
 
-  /// Without access rules, the policy of the host also decides who may read `$SYS`.
+  /// Combines the policies. If there are no access rules, the host's policy also decides who may
+  /// read `$SYS`.
   private static Now combine(Policy rules, Policy hostPolicy, List<NamedPolicy> pluginPolicies) {
     boolean hasRules = rules instanceof Rules ruleSet && !ruleSet.rules().isEmpty();
     Policy general =
@@ -72,17 +74,18 @@ public final class LivePolicy implements Policy {
     return BothPolicies.of(all.rulesFor(client), all.rest);
   }
 
-  /// The rules for a client; null if no decision comes from rules.
+  /// Returns the rules for a client, or null if no rules apply to it.
   public @Nullable Rules rules(Client client) {
     return now.rulesFor(client) instanceof Rules ruleSet ? ruleSet : null;
   }
 
-  /// The policies besides the rules, in the order in which they are asked.
+  /// Returns the policies other than the access rules, in the order in which they are evaluated.
   public List<NamedPolicy> others() {
     return now.others;
   }
 
-  /// [#forClient] in its two parts, which can be asked apart.
+  /// The result of [#forClient], split into the rules and the other policies so that they can be
+  /// queried separately.
   public record Parts(Policy rules, Policy others) {
     public Policy both() {
       return BothPolicies.of(rules, others);

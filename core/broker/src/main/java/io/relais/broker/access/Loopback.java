@@ -7,11 +7,11 @@ import java.net.SocketAddress;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Recognizes names and addresses of this machine. It never looks up names.
+/// Recognizes loopback names and addresses, without any DNS lookup.
 public final class Loopback {
   private Loopback() {}
 
-  /// @param host a name or an address. IPv6 can have brackets
+  /// @param host a name or an address. An IPv6 address may be in brackets
   public static boolean isHost(String host) {
     String bare =
         host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
@@ -28,7 +28,8 @@ public final class Loopback {
         && internet.getAddress().isLoopbackAddress();
   }
 
-  /// Parses an address; null if it is a name. An IPv4 address inside an IPv6 address becomes IPv4.
+  /// Parses an IP address, or returns null if the text is a name. An IPv4-mapped IPv6 address
+  /// becomes an IPv4 address.
   public static @Nullable InetAddress literal(String text) {
     return NetUtil.isValidIpV4Address(text) || NetUtil.isValidIpV6Address(text)
         ? NetUtil.createInetAddressFromIpAddressString(text)

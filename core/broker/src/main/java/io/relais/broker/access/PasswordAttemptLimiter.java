@@ -10,16 +10,16 @@ import java.util.stream.Stream;
 /// Limits how many wrong passwords are checked for a user name from one address. The same user can
 /// still log in from other addresses.
 ///
-/// Only different passwords count. A password that was wrong before is refused without a check. So
-/// a device with an old password costs nothing, and does not block other devices of this user
-/// behind the same address.
+/// Only distinct passwords count. A password that was wrong before is refused without a check. A
+/// device with an outdated password therefore costs nothing, and does not block the user's other
+/// devices behind the same address.
 ///
-/// Instead of names and passwords, it stores 64-bit hashes with a random key.
+/// The limiter stores no names or passwords, only their 64-bit hashes with a random key.
 ///
-/// Owner: its lock. Limits: [#KNOWN_MAX] pairs of name and address, divided fairly between
-/// addresses. None is forgotten early, because an attacker could cause that with other names.
-/// Instead, all further names from an address share one limit. It keeps the last [#KNOWN_MAX] of
-/// these addresses.
+/// Owner: guarded by this object's lock. Limits: [#KNOWN_MAX] pairs of name and address, divided
+/// fairly between addresses. No pair is evicted early, because an attacker could force that by
+/// trying other names. Instead, all further names from an address share one limit. These shared
+/// limits are kept for the last [#KNOWN_MAX] addresses.
 public final class PasswordAttemptLimiter {
   public enum Verdict {
     /// Check the password, and call [#checked] with the result.
@@ -37,7 +37,7 @@ public final class PasswordAttemptLimiter {
     final long sinceMillis;
     long[] wrong = {};
     final List<Long> underWay = new ArrayList<>(0);
-    final List<Long> postponed = new ArrayList<>(0); // each only once
+    final List<Long> postponed = new ArrayList<>(0); // without duplicates
 
     Tried(String address, long sinceMillis) {
       this.address = address;
@@ -48,9 +48,9 @@ public final class PasswordAttemptLimiter {
       return Arrays.stream(wrong).anyMatch(candidate -> candidate == password);
     }
 
-    /// @return false if this check is not under way here
+    /// @return false if this entry has no check in progress for the password
     boolean end(long password, boolean right) {
-      boolean wasInProgress = underWay.remove((Long) password); // one of them
+      boolean wasInProgress = underWay.remove((Long) password); // removes only one occurrence
       if (wasInProgress) {
         postponed.remove((Long) password);
       }
@@ -61,7 +61,7 @@ public final class PasswordAttemptLimiter {
       return wasInProgress;
     }
 
-    /// @return false if this check is not under way here
+    /// @return false if this entry has no check in progress for the password
     boolean postpone(long password) {
       boolean wasInProgress = underWay.remove((Long) password);
       if (wasInProgress && !postponed.contains(password)) {
@@ -74,29 +74,29 @@ public final class PasswordAttemptLimiter {
       return Stream.concat(underWay.stream(), postponed.stream());
     }
 
-    /// The number of different passwords that were wrong, or are still being checked.
+    /// Returns the number of distinct passwords that were wrong or are still being checked.
     long count() {
       return wrong.length
           + undecided().distinct().filter(candidate -> !wasWrong(candidate)).count();
     }
   }
 
-  private final LinkedHashMap<Long, Tried> known = new LinkedHashMap<>(); // the oldest first
-  private final LinkedHashMap<String, Tried> overflow = new LinkedHashMap<>(); // by address
-  private final FairBudget room = new FairBudget(KNOWN_MAX); // in `known`
+  private final LinkedHashMap<Long, Tried> known = new LinkedHashMap<>(); // oldest first
+  private final LinkedHashMap<String, Tried> overflow = new LinkedHashMap<>(); // keyed by address
+  private final FairBudget room = new FairBudget(KNOWN_MAX); // the slots in `known`
   private final KeyedHash keyed = new KeyedHash();
 
-  /// The hash of one or more texts.
+  /// Returns the keyed hash of one or more strings.
   public long digest(String... parts) {
     return keyed.shortOf(parts);
   }
 
-  /// Call this before each check. So parallel attempts count too.
+  /// Registers an attempt. Call this before each check, so that parallel attempts count too.
   ///
-  /// @param pairHash the hash of name and address
-  /// @param password the hash of the password and of the stored hash
+  /// @param pairHash the hash of the user name and the address
+  /// @param password the hash of the given password together with the stored hash
   /// @param limit how many wrong passwords are checked within ten minutes
-  /// @param nowMillis a clock that never jumps
+  /// @param nowMillis the time of a monotonic clock
   public synchronized Verdict begin(
       long pairHash, String address, long password, int limit, long nowMillis) {
     forget(nowMillis);
@@ -108,7 +108,8 @@ public final class PasswordAttemptLimiter {
     if (attempts.wasWrong(guess)) {
       return Verdict.WRONG;
     }
-    // If many devices of a user connect with the same right password at once, it counts only once.
+    // Concurrent attempts with the same password count once, so many devices of one user can
+    // connect together.
     if (attempts.undecided().noneMatch(candidate -> candidate == guess)
         && attempts.count() >= limit) {
       return Verdict.TOO_MANY;
@@ -117,7 +118,8 @@ public final class PasswordAttemptLimiter {
     return Verdict.CHECK;
   }
 
-  /// Where names share a limit, the same password for another name is another guess.
+  /// Identifies a guess. When names share a limit, the same password for a different name counts as
+  /// a different guess.
   private static long guess(long pairHash, long password) {
     return pairHash ^ password;
   }
@@ -136,8 +138,8 @@ public final class PasswordAttemptLimiter {
     }
   }
 
-  /// In place of [#checked]. The password keeps counting until it is checked after another
-  /// [#begin].
+  /// Called instead of [#checked] to defer a check. The password keeps counting toward the limit
+  /// until it is checked after another [#begin].
   synchronized void postpone(long pairHash, String address, long password) {
     long guess = guess(pairHash, password);
     Tried pairAttempts = known.get(pairHash);

@@ -6,11 +6,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Checks passwords within the limit for wrong ones, in two steps with threads of their own. The
-/// quick step accepts a password that is remembered or has a quick hash. All others go on to the
-/// slow step, which takes the same time for a wrong password and for an unknown user.
+/// Checks passwords, subject to the limit on wrong passwords. A check has two steps, each with its
+/// own threads. The quick step accepts a password that is cached or matches a quick hash. All other
+/// passwords go on to the slow step, which takes the same time for a wrong password as for an
+/// unknown user.
 ///
-/// Owner: any thread. Limits: those of [PasswordAttemptLimiter] and [RememberedPasswords].
+/// Owner: any thread. Limits: see [PasswordAttemptLimiter] and [RememberedPasswords].
 final class PasswordChecks {
   private static final Answer STOPPING =
       new Answer.Refuse(ReasonCode.SERVER_SHUTTING_DOWN, "the node is stopping");
@@ -18,7 +19,7 @@ final class PasswordChecks {
   private final Passwords passwords;
   private final PasswordAttemptLimiter guesses = new PasswordAttemptLimiter();
   private final RememberedPasswords remembered = new RememberedPasswords();
-  private volatile int wrongPasswordsMax; // 0: any number
+  private volatile int wrongPasswordsMax; // 0 means unlimited
 
   PasswordChecks(Passwords passwords) {
     this.passwords = passwords;
@@ -28,8 +29,8 @@ final class PasswordChecks {
     wrongPasswordsMax = limit;
   }
 
-  /// @param hash null: the user does not exist
-  /// @param ifRight the answer if the password is right
+  /// @param hash the user's password hash, or null if the user does not exist
+  /// @param ifRight the answer if the password is correct
   void check(
       String address,
       String name,
@@ -46,7 +47,8 @@ final class PasswordChecks {
           } else if (isRemembered(name, given, hash) || passwords.matchesQuickly(given, hash)) {
             reply.accept(guess.end(ifRight));
           } else {
-            // It counts from now on, because the delay alone tells a guesser that it was wrong.
+            // The guess counts from now on, because the delay alone shows an attacker that it was
+            // wrong.
             guess.postpone();
             Supplier<Answer> check = () -> checkSlowly(name, given, hash, ifRight);
             slowStep(address, () -> reply.isWanted() ? guess.judge(check) : Answer.LEFT, reply);
@@ -62,7 +64,8 @@ final class PasswordChecks {
   }
 
   private Answer checkSlowly(String name, String given, @Nullable String hash, Answer ifRight) {
-    if (isRemembered(name, given, hash)) { // another client of this user was before it
+    // another login of this user has cached the password in the meantime
+    if (isRemembered(name, given, hash)) {
       return ifRight;
     }
     String slow = hash == null || Passwords.isQuick(hash) ? null : hash;
@@ -73,10 +76,10 @@ final class PasswordChecks {
     return BuiltInUsers.wrong(hash == null ? "unknown user" : "wrong password");
   }
 
-  /// Checks a SCRAM proof within the same limit as passwords. Two proofs do not show whether they
-  /// come from the same password, so each wrong one counts.
+  /// Checks a SCRAM proof, subject to the same limit as passwords. There is no way to tell whether
+  /// two proofs come from the same password, so every wrong proof counts.
   ///
-  /// @param nonce is different for each exchange
+  /// @param nonce a value that is different for each exchange
   void checkProof(
       String address,
       String name,
@@ -104,7 +107,7 @@ final class PasswordChecks {
       this.password = password;
     }
 
-    /// @return the refusal, or null if it may be checked
+    /// @return the refusal, or null if the password may be checked
     @Nullable Answer begin() {
       int limit = wrongPasswordsMax;
       if (limit == 0) {

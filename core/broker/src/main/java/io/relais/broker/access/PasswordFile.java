@@ -18,31 +18,33 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Users from a file with a line `user:$argon2id$...` for each, as `relais passwd` writes it. It
-/// also accepts lines of mosquitto_passwd, and like mosquitto it skips other lines with a warning.
-/// The file is checked for changes every second.
+/// Users from a file with one `user:$argon2id$...` line per user, as written by `relais passwd`.
+/// Lines from mosquitto_passwd are also accepted. Like Mosquitto, this class skips other lines with
+/// a warning. The file is checked for changes every second.
 ///
-/// Owner: a virtual thread replaces `users`, any thread may read it.
+/// Owner: a virtual thread replaces `users`, and any thread may read that field.
 public final class PasswordFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PasswordFile.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final Path file;
   private volatile Map<String, String> users;
-  private FileTime modified; // the watching thread's, like the next
+  private FileTime modified; // this field and `failing` belong to the watcher thread
   private boolean failing;
   private @Nullable Thread watcher;
 
-  /// @throws IOException with the file, and the line if none is `user:hash`
+  /// @throws IOException if the file cannot be read, contains an invalid SCRAM verifier, or has
+  ///   malformed lines and no valid `user:hash` line. The message names the file and, if a line is
+  ///   at fault, its number
   public PasswordFile(Path file) throws IOException {
     this.file = file;
     this.modified = Files.getLastModifiedTime(file);
     this.users = read(file, LOG::warn);
   }
 
-  /// Reads a file only to find its mistakes.
+  /// Validates a file without using its users.
   ///
-  /// @param warnings gets a sentence about the lines that a node would skip
+  /// @param warnings receives a message about the lines that a node would skip
   public static void check(Path file, Consumer<String> warnings) throws IOException {
     var unused = read(file, warnings);
   }
@@ -67,7 +69,7 @@ public final class PasswordFile implements AutoCloseable {
       if (problem != null) {
         throw new IOException(file + " line " + number + ": the SCRAM verifier " + problem);
       }
-      // mosquitto ignores blanks around a name.
+      // Mosquitto ignores whitespace around a name.
       users.put(ForeignHash.isOne(hash) ? name.strip() : name, hash);
     }
     if (!skipped.isEmpty()) {
@@ -95,9 +97,9 @@ public final class PasswordFile implements AutoCloseable {
     return users.keySet();
   }
 
-  /// Starts to look for changes.
+  /// Starts watching the file for changes.
   ///
-  /// @param removed gets the users that were deleted from the file, on a virtual thread
+  /// @param removed receives the users that were deleted from the file, on a virtual thread
   public void watch(Consumer<Set<String>> removed) {
     watcher = Threads.light().name("relais-password-file").start(() -> run(removed));
   }
@@ -106,7 +108,7 @@ public final class PasswordFile implements AutoCloseable {
     while (true) {
       try {
         Thread.sleep(POLL_INTERVAL);
-      } catch (InterruptedException e) { // closed
+      } catch (InterruptedException e) { // interrupted by close()
         return;
       }
       readAgain(removed);

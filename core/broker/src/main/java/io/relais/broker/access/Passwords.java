@@ -11,16 +11,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Hashes and checks passwords with Argon2id (19 MiB, two passes, one lane). This is slow on
-/// purpose, so it has its own threads. It can also check hashes of mosquitto_passwd, and SCRAM
-/// verifiers. Quick checks have further threads, so that they never wait for slow ones.
+/// Hashes and checks passwords with Argon2id (19 MiB, two passes, one lane). Argon2id is slow on
+/// purpose, so this class has its own threads. It can also check hashes from mosquitto_passwd, and
+/// SCRAM verifiers. Quick checks run on separate threads, so that they never wait for slow checks.
 ///
-/// Owner: any thread. Limits: passwords of [#LENGTH_MAX]. The caller must limit how many checks
-/// wait.
+/// Owner: any thread. Limits: passwords of up to [#LENGTH_MAX] characters. The caller must limit
+/// how many checks wait.
 public final class Passwords implements AutoCloseable {
   static final String ARGON2ID = "$argon2id$";
 
-  /// In characters. A longer password is always wrong, because nobody can set one.
+  /// The maximum password length, in characters. A longer password is always wrong, because it
+  /// cannot be set.
   public static final int LENGTH_MAX = 1_024;
 
   private static final Logger LOG = LoggerFactory.getLogger(Passwords.class);
@@ -30,7 +31,8 @@ public final class Passwords implements AutoCloseable {
   private static final int HASH_BYTES = 32;
   private static final int SALT_BYTES = 16;
 
-  /// The limit for hashes from elsewhere. With more memory, a login would be an attack.
+  /// The memory limit for hashes from other programs. With more memory, logins could be used for a
+  /// denial-of-service attack.
   private static final int MEMORY_KIBIBYTES_MAX = 256 * 1024;
 
   private static final int PASSES_MAX = 16;
@@ -41,7 +43,7 @@ public final class Passwords implements AutoCloseable {
   private static final Pattern SALT_AND_HASH =
       Pattern.compile("[A-Za-z0-9+/]*={0,2}\\$[A-Za-z0-9+/]+={0,2}");
 
-  /// Used for users that do not exist, so that their login takes as long as a real one.
+  /// A dummy hash for users that do not exist, so that their login takes as long as a real login.
   private static final String NOBODY =
       "$argon2id$v=19$m=19456,t=2,p=1$c29tZS1zYWx0LXZhbHVl$"
           + "dGhpcyBpcyBub3QgYSBoYXNoIG9mIGFueXRoaW5nISE";
@@ -51,7 +53,7 @@ public final class Passwords implements AutoCloseable {
 
   private static final long QUICK_NANOS = 500_000;
 
-  /// A hash with the parameters of Relais.
+  /// Matches a hash with Relais's own parameters.
   private static final Pattern OWN =
       Pattern.compile("\\$argon2id\\$v=19\\$m=19456,t=2,p=1\\$[^$=]+\\$[^$=]{43}");
 
@@ -60,24 +62,25 @@ public final class Passwords implements AutoCloseable {
   private final Workers quickWorkers;
   private final int threads;
   private final LongAdder checks = new LongAdder();
-  private volatile long slowNanos = 100_000_000; // a moving average. It may lose an update
+  // moving average of a slow check's duration; lost updates are acceptable
+  private volatile long slowNanos = 100_000_000;
 
-  /// @param name the start of the threads' names
+  /// @param name the prefix of the thread names
   public Passwords(String name, int threads) {
     this.workers = new Workers(name, threads);
     this.quickWorkers = new Workers(name + "quick-", threads);
     this.threads = threads;
   }
 
-  /// Takes several ten milliseconds.
+  /// Hashes a password with Argon2id, which takes tens of milliseconds.
   public static String hash(String password) {
     Argon2Function argon2id =
         Argon2Function.getInstance(MEMORY_KIBIBYTES, PASSES, LANES, HASH_BYTES, Argon2.ID);
     return Password.hash(password).addRandomSalt(SALT_BYTES).with(argon2id).getResult();
   }
 
-  /// @param scram makes a SCRAM verifier instead of an Argon2id hash. It allows logins with SCRAM,
-  ///   but is much easier to crack if it is stolen
+  /// @param scram whether to create a SCRAM verifier instead of an Argon2id hash. A verifier allows
+  ///   logins with SCRAM, but is much easier to crack if it is stolen
   public static String hash(String password, boolean scram) {
     return scram ? ScramVerifier.of(password).text() : hash(password);
   }
@@ -87,7 +90,7 @@ public final class Passwords implements AutoCloseable {
     return hash.startsWith(ScramVerifier.PREFIX);
   }
 
-  /// Whether a text looks like a supported hash.
+  /// Whether a string looks like a supported hash.
   public static boolean looksLikeHash(String text) {
     return text.startsWith(ARGON2ID) || ForeignHash.isOne(text) || isScram(text);
   }
@@ -122,14 +125,15 @@ public final class Passwords implements AutoCloseable {
       return "needs more than %d KiB, %d passes or %d lanes"
           .formatted(MEMORY_KIBIBYTES_MAX, PASSES_MAX, LANES_MAX);
     }
-    // The library must not parse it: that allocates the memory of the hash, and keeps it for good.
+    // Do not let the library parse the hash, because it would allocate the hash's memory and never
+    // free it.
     boolean hasLanes = Long.parseLong(parameters.group(3)) > 0;
     return hasLanes && SALT_AND_HASH.matcher(hash.substring(parameters.end())).matches()
         ? null
         : "is not an Argon2id hash";
   }
 
-  /// Whether a hash is one for [#matchesQuickly].
+  /// Whether [#matchesQuickly] can check this hash.
   static boolean isQuick(String hash) {
     return quick(hash) != null;
   }
@@ -142,7 +146,7 @@ public final class Passwords implements AutoCloseable {
       ForeignHash parsed = ForeignHash.parse(hash);
       return parsed.iterations() <= ForeignHash.QUICK_ITERATIONS ? parsed : null;
     } catch (IllegalArgumentException e) {
-      return null; // it is damaged, which `matches` reports
+      return null; // the hash is malformed, which `matches` reports
     }
   }
 
@@ -151,9 +155,10 @@ public final class Passwords implements AutoCloseable {
     return quickWorkers.execute(address, check);
   }
 
-  /// A failure takes the same time for every hash, and without one.
+  /// Checks a password against a quick hash. A failed check takes the same time for any hash,
+  /// including null.
   ///
-  /// @return false also if the hash is not a quick one
+  /// @return false if the password is wrong or the hash is not a quick hash
   boolean matchesQuickly(String given, @Nullable String hash) {
     ForeignHash quick = quick(hash);
     if (quick != null && quick.matches(given)) {
@@ -165,24 +170,26 @@ public final class Passwords implements AutoCloseable {
     return false;
   }
 
-  /// An estimate of how long these numbers of checks take.
+  /// Estimates how long the given numbers of quick and slow checks take.
   Duration timeFor(int quick, int slow) {
     int parallel = Math.min(threads, Runtime.getRuntime().availableProcessors());
     return Duration.ofNanos((quick * QUICK_NANOS + slow * slowNanos) / parallel);
   }
 
-  /// Runs a task that may call [#matches]. Addresses take turns.
+  /// Runs a task that may call [#matches]. Tasks from different addresses take turns.
   ///
   /// @param address see [Client#network]
-  /// @return false if the node is stopping. Then the task does not run
+  /// @return false if the node is stopping, in which case the task does not run
   public boolean execute(String address, Runnable check) {
     return workers.execute(address, check);
   }
 
-  /// Takes several ten milliseconds. Call it on one of these threads.
+  /// Checks a password, which takes tens of milliseconds. Call this from a task passed to
+  /// [#execute].
   ///
   /// @param username the user name, for the log
-  /// @param hash null: the user does not exist. The check takes the same time and fails
+  /// @param hash the user's hash, or null if the user does not exist, in which case the check takes
+  ///   the same time and fails
   public boolean matches(String username, String given, @Nullable String hash) {
     checks.increment();
     long startNanos = System.nanoTime();
@@ -206,7 +213,7 @@ public final class Passwords implements AutoCloseable {
         var unused = NO_VERIFIER.matches(given);
       }
       return false;
-    } catch (RuntimeException e) { // a hash that is damaged
+    } catch (RuntimeException e) { // malformed hash
       LOG.warn("Cannot read the password hash of '{}': {}", username, e.getMessage());
       return false;
     } finally {

@@ -56,7 +56,8 @@ final class Pbkdf2Sha512 {
   private final long[] initialState = new long[HASH_WORDS];
   private final long[] roundConstants = new long[ROUNDS];
 
-  /// The message schedule. It begins with the block, whose first words become the hash.
+  /// The SHA-512 message schedule. It begins with the current block, whose first words [#compress]
+  /// overwrites with the resulting hash.
   private final long[] schedule = new long[ROUNDS];
 
   private Pbkdf2Sha512() {
@@ -94,9 +95,10 @@ final class Pbkdf2Sha512 {
     return Arrays.copyOf(schedule, HASH_WORDS);
   }
 
-  /// Finishes a hash whose first `hashedBytes` have led to `state`.
+  /// Finishes a hash. `state` is the hash state after the first `hashedBytes` bytes, and `rest` is
+  /// the remaining input.
   private long[] hash(long[] state, int hashedBytes, byte[] rest) {
-    // The padding is a set bit, zeros, and the number of bits in 16 bytes.
+    // The padding is a 1 bit, zeros, and the message length in bits as a 16-byte number.
     ByteBuffer padded =
         ByteBuffer.allocate(Math.ceilDiv(rest.length + 17, BLOCK_BYTES) * BLOCK_BYTES);
     padded.put(rest).put((byte) 0x80);
@@ -110,8 +112,8 @@ final class Pbkdf2Sha512 {
     return hash;
   }
 
-  /// The compression function of SHA-512, with the names of FIPS 180-4, section 6.4.2. It replaces
-  /// the first half of the block by the next state.
+  /// The compression function of SHA-512, with the variable names of FIPS 180-4, section 6.4.2. It
+  /// overwrites the first half of the block with the next state.
   private void compress(long[] state) {
     long[] w = schedule;
     for (int t = BLOCK_WORDS; t < ROUNDS; t++) {

@@ -2,16 +2,16 @@ package io.relais.broker.access;
 
 import java.util.function.Consumer;
 
-/// Decides what clients may do. It is called on the client's loop, so it must not wait there. It
-/// answers at once, or returns LATER and calls `later` exactly once, from any thread. Until then,
-/// the broker does not read from the connection.
+/// Decides what clients may do. A policy is called on the client's loop, so it must not block
+/// there. It either returns its verdict immediately, or returns `LATER` and calls `later` exactly
+/// once, from any thread. Until then, the broker does not read from the connection.
 public interface Policy {
   enum Verdict {
     ALLOW,
     DENY,
     LATER,
-    /// The policy cannot decide now. The client gets no answer and is disconnected, so that it
-    /// tries again.
+    /// The policy cannot decide now. The client gets no response and is disconnected, so that it
+    /// retries.
     FAILED
   }
 
@@ -23,19 +23,19 @@ public interface Policy {
   /// @param filter the filter without a prefix such as `$share/<group>/`
   Verdict maySubscribe(Client client, String filter, int qos, Consumer<Verdict> later);
 
-  /// Returns the policy for one client. Called once for each connection, and again after a new
-  /// authentication.
+  /// Returns the policy for one client. Called once per connection, and again after a
+  /// re-authentication.
   default Policy forClient(Client client) {
     return this;
   }
 
-  /// Whether everything is allowed, so that no other method must be called.
+  /// Whether everything is allowed, so that the other methods need not be called.
   default boolean isOpen() {
     return false;
   }
 
-  /// Whether the same question always has the same answer for this client, so that answers can be
-  /// cached.
+  /// Whether the same request from this client always gets the same verdict, so that verdicts can
+  /// be cached.
   default boolean isStable() {
     return false;
   }
@@ -45,7 +45,8 @@ public interface Policy {
     return false;
   }
 
-  /// Must answer at once. Any loop may call it.
+  /// Whether a message on this topic may be delivered to the client. Must return immediately, and
+  /// may be called from any loop.
   default boolean mayReceive(Client client, String topic) {
     return true;
   }

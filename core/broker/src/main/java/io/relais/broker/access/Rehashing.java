@@ -6,10 +6,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// Replaces the hashes of stored users with those of another algorithm. That is possible only at a
-/// login, when the password is known. It has its own thread, so no login waits for it.
+/// Rehashes the passwords of stored users with another algorithm. This is possible only at login,
+/// when the password is known. Rehashing runs on its own thread, so it does not delay logins.
 ///
-/// Owner: any thread. Limits: [#WAITING_MAX] users. Further ones get their turn at a later login.
+/// Owner: any thread. Limits: [#WAITING_MAX] users can wait. Further users are rehashed at a later
+/// login.
 public final class Rehashing implements AutoCloseable {
   private static final int WAITING_MAX = 1_000;
 
@@ -23,13 +24,14 @@ public final class Rehashing implements AutoCloseable {
     this(store, unused -> false);
   }
 
-  /// @param keepsHash tells the users whose hash must stay as it is
+  /// @param keepsHash selects the users whose hash must not be changed
   public Rehashing(Consumer<Command.ChangeUser> store, Predicate<String> keepsHash) {
     this.keepsHash = keepsHash;
     this.store = store;
   }
 
-  /// SCRAM logins need their verifier, and a generated password needs no slow hash.
+  /// Rehashes the password if necessary. Skips SCRAM verifiers, which SCRAM logins need, and
+  /// generated passwords, which need no slow hash.
   void onLogin(String username, String password, String hash, HashAlgorithm algorithm) {
     if (algorithm.hasMade(hash)
         || keepsHash.test(username)

@@ -4,12 +4,12 @@ import java.security.MessageDigest;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Passwords that have matched a slow hash, so that the next login needs none. It keeps a keyed
-/// hash of the password together with the stored hash. So an entry is void as soon as its user is
-/// changed or removed.
+/// A cache of passwords that have matched a slow hash, so that the next login can skip the slow
+/// check. Each entry is a keyed hash of the password together with the stored hash, so it becomes
+/// invalid as soon as the user's hash is changed or the user is removed.
 ///
-/// Owner: the monitor of `byUser`. Limits: beyond [#USERS_MAX], it forgets the user who has not
-/// logged in for the longest time.
+/// Owner: guarded by the monitor of `byUser`. Limits: beyond [#USERS_MAX] users, the user with the
+/// least recent login is evicted.
 public final class RememberedPasswords {
   private static final int USERS_MAX = 200_000;
 

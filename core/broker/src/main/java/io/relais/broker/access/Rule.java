@@ -7,18 +7,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// An access rule. It applies to a client if all its conditions are true, and to a topic if its
-/// filter matches.
+/// filter matches. A condition that is null matches any client.
 ///
-/// @param filter `%u` stands for the user name and `%c` for the client ID. Empty in a rule about
-///   connecting
-/// @param username empty: only clients without one; null: any client. Null also means any in the
-///   next parameters
-/// @param clientId in a rule about connecting, a [ClientIdPattern]
+/// @param filter the topic filter, in which `%u` stands for the user name and `%c` for the client
+///   ID. Empty in a connect rule
+/// @param username the user name, or an empty string to match only clients without a user name
+/// @param clientId the client ID. In a connect rule, this is a [ClientIdPattern]
 /// @param address an address or a range like `10.0.0.0/8`
 /// @param certificateName the common name of the client certificate
-/// @param group a group of the client
-/// @param qosMax only for publishing and subscribing up to this QoS
-/// @param retain only for publishing with this flag; null: both
+/// @param group a group that the client must belong to
+/// @param qosMax the rule applies only to publishing and subscribing up to this QoS
+/// @param retain the rule applies only to publishing with this retain flag, or with either flag if
+///   null
 /// @param listener the name of the listener that the client has connected to
 public record Rule(
     Effect effect,
@@ -68,7 +68,7 @@ public record Rule(
     SUBSCRIBE,
     /// Publishing and subscribing.
     ALL,
-    /// Using a client ID.
+    /// Connecting with a client ID.
     CONNECT;
 
     boolean isPublish() {
@@ -85,9 +85,9 @@ public record Rule(
     return new Rule(effect, action, filter, null, null, null, null, null, 2, null);
   }
 
-  /// The problem with the filter of a rule, or null.
+  /// Returns the problem with the filter of a rule, or null if there is none.
   ///
-  /// @param filter null: the rule has none
+  /// @param filter the filter, or null if the rule has none
   public static @Nullable String problemWithFilter(Action action, @Nullable String filter) {
     if (action == Action.CONNECT) {
       return filter == null ? null : "cannot be used in a connect rule; leave it out";
@@ -112,8 +112,8 @@ public record Rule(
     return action == Action.CONNECT && clientId != null ? ClientIdPattern.problem(clientId) : null;
   }
 
-  /// Whether it names a listener, or has `%u` or `%c` within a level. The second release would
-  /// misread it.
+  /// Whether the rule names a listener, or uses `%u` or `%c` as only part of a topic level. Nodes
+  /// of the second release would misread such a rule.
   public boolean isNewKind() {
     return listener != null
         || Stream.of(filter.split("/"))

@@ -11,19 +11,19 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A list of access rules. The first one that applies decides. If none applies, the request is
-/// denied, unless there are no rules at all. Rules about connecting and rules about topics are
-/// independent. Clients on the same machine may read `$SYS` and `$events`. Others need a rule for
-/// that.
+/// A list of access rules. The first rule that applies decides. If none applies, the request is
+/// denied, unless there are no rules at all. Connect rules and topic rules are independent. Clients
+/// on the same machine may read `$SYS` and `$events`. Other clients need a rule that allows it.
 ///
-/// A rule allows a subscription only if it covers its whole filter. If another rule denies a part
-/// of the filter, the subscription is allowed, but each message is checked when it is delivered.
+/// A rule allows a subscription only if it covers the subscription's whole filter. If another rule
+/// denies a part of the filter, the subscription is allowed, but each message is checked when it is
+/// delivered.
 ///
-/// Owner: immutable. Any thread.
+/// Owner: immutable, so any thread may use it.
 public final class Rules implements Policy {
-  /// A rule with its parsed filter, if that is the same for all clients.
+  /// A rule together with its parsed filter, if the filter is the same for all clients.
   private record Prepared(Rule rule, @Nullable Applied forAll) {
-    /// @return null if it does not apply to this client
+    /// @return null if the rule does not apply to this client
     @Nullable Applied to(Client client, @Nullable String commonName, Set<String> groups) {
       if (!rule.isAbout(client, commonName, groups)) {
         return null;
@@ -40,7 +40,7 @@ public final class Rules implements Policy {
   private final boolean nameCertificates;
   private final boolean nameGroups;
   private final boolean closed;
-  private final boolean rulesConnecting; // some rule does
+  private final boolean rulesConnecting; // whether there is at least one connect rule
   private final boolean rulesTopics;
 
   public Rules(List<Rule> rules) {
@@ -56,8 +56,8 @@ public final class Rules implements Policy {
     this.rulesTopics = !rules.stream().allMatch(Rule::isAboutConnecting);
   }
 
-  /// Rules that deny everything they do not allow, even if there are none, and also `$SYS` on the
-  /// same machine.
+  /// Returns rules that deny everything they do not allow, even if the list is empty. They also
+  /// deny `$SYS` to clients on the same machine.
   static Rules only(List<Rule> rules) {
     return new Rules(rules, true);
   }
@@ -120,7 +120,7 @@ public final class Rules implements Policy {
 
   /// The decision and its reason.
   ///
-  /// @param index the index of the rule that decided; -1: none
+  /// @param index the index of the rule that decided, or -1 if no rule did
   public record Decision(boolean allowed, int index) {}
 
   /// Whether a client may connect with its client ID.
@@ -147,11 +147,12 @@ public final class Rules implements Policy {
     return new Decision(verdict == Verdict.ALLOW, index);
   }
 
-  /// Whether `authorization.wide-filters: narrow` grants a filter that the rules deny. It must be
-  /// denied for its topics, not for its QoS. It must also be plain: a member of a group would take
-  /// messages away from the others, and `$exclusive` would keep them out.
+  /// Whether `authorization.wide-filters: narrow` grants a filter that the rules deny. The filter
+  /// must be denied because of its topics, not its QoS. It must also be a plain filter, because a
+  /// member of a shared group would take messages away from the other members, and `$exclusive`
+  /// would lock out other subscribers.
   ///
-  /// @param policy the rules, perhaps [#forClient]
+  /// @param policy the rules, or the result of [#forClient]
   public static boolean narrows(Policy policy, Client client, SubscriptionFilter filter) {
     return filter.kind() == SubscriptionFilter.Kind.PLAIN
         && policy.maySubscribe(client, filter.filter(), 0, later -> {}) == Verdict.DENY;
@@ -160,10 +161,10 @@ public final class Rules implements Policy {
   /// Finds a rule that denies a part of an allowed subscription.
   ///
   /// @param whole the decision for the whole subscription
-  /// @return its index; -1: there is none
+  /// @return the index of that rule, or -1 if there is none
   public int heldBackBy(Client client, String filter, Decision whole) {
     int index = first(client, candidate -> candidate.deniesPartOf(filter));
-    // Rules after the one that allows everything are never asked.
+    // Rules after the rule that allows the whole subscription are never evaluated.
     return whole.index() >= 0 && index > whole.index() ? -1 : index;
   }
 
@@ -179,7 +180,7 @@ public final class Rules implements Policy {
     return -1;
   }
 
-  /// A rule that applies to a client, with the client's names in its filter.
+  /// A rule that applies to a client, with the client's user name and ID inserted into its filter.
   private record Applied(Rule rule, FilterPattern pattern) {
     Verdict verdict() {
       return rule.effect() == Effect.ALLOW ? Verdict.ALLOW : Verdict.DENY;

@@ -12,11 +12,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The server's side of one login with SCRAM-SHA-256 (RFC 5802, RFC 7677), without channel binding.
-/// A user name that has no verifier gets the same answers as one with a wrong password.
+/// The server side of one login with SCRAM-SHA-256 (RFC 5802, RFC 7677), without channel binding. A
+/// user name that has no verifier gets the same responses as a user with a wrong password.
 ///
-/// Owner: one step at a time. A step begins on the connection's loop, and the proof is checked on a
-/// thread for passwords. Limits: two messages of [#MESSAGE_BYTES_MAX].
+/// Owner: one step runs at a time. A step begins on the connection's loop, and the proof is checked
+/// on a [Passwords] thread. Limits: two messages of up to [#MESSAGE_BYTES_MAX] bytes each.
 final class ScramExchange implements AuthenticationSource.Exchange {
   static final String METHOD = "SCRAM-SHA-256";
   static final int MESSAGE_BYTES_MAX = 2_048;
@@ -32,11 +32,12 @@ final class ScramExchange implements AuthenticationSource.Exchange {
       Pattern.compile("c=(?<header>[^,]++),r=(?<nonce>[^,]++)" + EXTENSIONS + "+");
   private static final Pattern PROOF = Pattern.compile(",p=([A-Za-z0-9+/]{43}=)\\z");
 
-  /// What the first step has found and said.
+  /// The state that the first step saves for the second step.
   ///
-  /// @param user null: there is no such user
-  /// @param header the start of the first message in Base64, which the client must repeat
-  /// @param messages both first messages, as the proof covers them
+  /// @param user the user, or null if there is no such user
+  /// @param header the start of the client's first message in Base64, which the client must repeat
+  /// @param messages the first messages of the client and the server, in the form that the proof
+  ///   covers
   private record Challenge(
       String username,
       BuiltInUsers.@Nullable Found user,
@@ -96,7 +97,10 @@ final class ScramExchange implements AuthenticationSource.Exchange {
       next.accept(wrong("the first SCRAM message asks to act as another user (a=)"));
     } else if (client.username() != null && !client.username().equals(username)) {
       next.accept(wrong("the SCRAM user does not match the certificate or the earlier login"));
-    } else { // also for real users, so that both take the same time and fail in the same way
+      // look up a decoy salt for real users too, so that both take the same time and fail in the
+      // same
+      // way
+    } else {
       salts.find(username, salt -> next.accept(challenge(first, username, salt)));
     }
   }
@@ -107,12 +111,12 @@ final class ScramExchange implements AuthenticationSource.Exchange {
           ReasonCode.SERVER_UNAVAILABLE, "the store did not accept the key for SCRAM salts");
     }
     BuiltInUsers.Found user = users.find(username);
-    // Every name gets its text written and parsed, so that the time does not tell who exists.
+    // Format and parse a verifier for every name, so that timing does not reveal which users exist.
     String decoyText = ScramVerifier.ofNobody(decoySalt).text();
     ScramVerifier verifier =
         Objects.requireNonNullElseGet(
             ScramVerifier.parse(user != null && user.hasVerifier() ? user.hash() : decoyText),
-            () -> ScramVerifier.ofNobody(decoySalt)); // it is damaged
+            () -> ScramVerifier.ofNobody(decoySalt)); // the stored verifier is malformed
     String nonce = first.group("nonce") + serverNonce;
     String answer = "r=" + nonce + "," + verifier.saltAndIterations();
     String header = ScramVerifier.base64(first.group("header").getBytes(UTF_8));

@@ -15,15 +15,15 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// What a server stores instead of a password for SCRAM-SHA-256 (RFC 5802, section 3). As text, it
-/// has the format of PostgreSQL: `SCRAM-SHA-256$iterations:salt$storedKey:serverKey`.
+/// What a server stores instead of a password for SCRAM-SHA-256 (RFC 5802, section 3). Its string
+/// form is PostgreSQL's format: `SCRAM-SHA-256$iterations:salt$storedKey:serverKey`.
 ///
 /// Owner: immutable.
 final class ScramVerifier {
   static final String PREFIX = "SCRAM-SHA-256$";
 
-  /// The minimum of RFC 7677, and the default of PostgreSQL. The client computes them at each
-  /// login, and it may be a small device.
+  /// The minimum in RFC 7677, and PostgreSQL's default. The count is low because the client, which
+  /// may be a small device, runs these iterations at each login.
   static final int ITERATIONS = 4_096;
 
   static final int SALT_BYTES = 16;
@@ -49,7 +49,7 @@ final class ScramVerifier {
     this.serverKey = serverKey;
   }
 
-  /// A verifier with a new salt. Takes some milliseconds.
+  /// Creates a verifier with a new salt. Takes a few milliseconds.
   static ScramVerifier of(String password) {
     return of(password, random(SALT_BYTES), ITERATIONS);
   }
@@ -60,7 +60,7 @@ final class ScramVerifier {
         iterations, salt, sha256(hmac(salted, "Client Key")), hmac(salted, "Server Key"));
   }
 
-  /// A verifier that no password matches, because nobody knows a key whose hash is zero.
+  /// Returns a verifier that no password matches, because no key is known whose hash is all zeros.
   static ScramVerifier ofNobody(byte[] salt) {
     return new ScramVerifier(ITERATIONS, salt, new byte[KEY_BYTES], new byte[KEY_BYTES]);
   }
@@ -82,7 +82,7 @@ final class ScramVerifier {
             base64.decode(parts.group(4)));
   }
 
-  /// The text to store. It is a secret.
+  /// Returns the string form to store, which must be kept secret.
   String text() {
     return PREFIX
         + iterations
@@ -94,18 +94,18 @@ final class ScramVerifier {
         + base64(serverKey);
   }
 
-  /// What the client needs to compute its proof.
+  /// Returns the salt and the iteration count, which the client needs to compute its proof.
   String saltAndIterations() {
     return "s=" + base64(salt) + ",i=" + iterations;
   }
 
-  /// Checks a password that the client has sent. Takes some milliseconds.
+  /// Checks a password that the client has sent. Takes a few milliseconds.
   boolean matches(String password) {
     return MessageDigest.isEqual(storedKey, of(password, salt, iterations).storedKey);
   }
 
   /// @param messages the messages of the exchange, which RFC 5802 calls AuthMessage
-  /// @param proof has [#KEY_BYTES]
+  /// @param proof the client's proof, of [#KEY_BYTES] bytes
   boolean accepts(String messages, byte[] proof) {
     byte[] clientKey = hmac(storedKey, messages);
     for (int i = 0; i < KEY_BYTES; i++) {
@@ -114,18 +114,19 @@ final class ScramVerifier {
     return MessageDigest.isEqual(storedKey, sha256(clientKey));
   }
 
-  /// Proves to the client that this server has the verifier.
+  /// Returns the server signature, which proves to the client that this server has the verifier.
   String signature(String messages) {
     return base64(hmac(serverKey, messages));
   }
 
-  /// Normalizes a password with SASLprep (RFC 4013). Like PostgreSQL, it uses the password
-  /// unchanged if SASLprep forbids it or leaves nothing of it.
+  /// Normalizes a password with SASLprep (RFC 4013). Like PostgreSQL, uses the password unchanged
+  /// if SASLprep rejects it or reduces it to an empty string.
   private static String prepared(String password) {
     try {
       String prepared = SASLPREP.prepareStored(password);
       return prepared.isEmpty() ? password : prepared;
-    } catch (IllegalArgumentException | IndexOutOfBoundsException e) { // the second: nothing left
+      // IndexOutOfBoundsException means that SASLprep removed all characters
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       return password;
     }
   }

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The keys in a JSON Web Key Set that are meant for verifying signatures. A key that is damaged or
-/// of an unknown kind is skipped, so that the other keys still work (RFC 7517, section 5).
+/// The keys in a JSON Web Key Set that are meant for verifying signatures. A key that is malformed
+/// or of an unknown type is skipped, so that the other keys still work (RFC 7517, section 5).
 ///
 /// @param total the number of entries in the set
-/// @param unreadable how many entries are damaged or of an unknown kind
+/// @param unreadable how many entries are malformed or of an unknown type
 public record SigningKeys(List<JWK> keys, int total, int unreadable) {
   /// @throws ParseException if the JSON object is not a key set
   public static SigningKeys parse(Map<String, Object> keySet) throws ParseException {
@@ -30,7 +30,8 @@ public record SigningKeys(List<JWK> keys, int total, int unreadable) {
         if (isForSignatures(key)) {
           keys.add(key);
         }
-      } catch (ParseException | RuntimeException unused) { // its message quotes the key
+        // do not pass on the exception's message, which quotes the key
+      } catch (ParseException | RuntimeException unused) {
         unreadable++;
       }
     }

@@ -33,12 +33,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A key that can sign tokens, and its algorithms. The key decides which algorithms are allowed,
-/// not the token. So a public key is never used as an HMAC secret.
+/// A key that verifies token signatures, and its allowed algorithms. The key decides which
+/// algorithms are allowed, not the token, so a public key is never used as an HMAC secret.
 ///
 /// Owner: immutable.
 ///
-/// @param id compared with `kid` in the token; null: matches any token
+/// @param id the key ID to compare with the token's `kid`, or null to match any token
 record TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier verifier) {
   static final int SECRET_BYTES_MIN = 32;
   static final int RSA_BITS_MIN = 2048;
@@ -58,13 +58,13 @@ record TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier veri
   private static final Pattern PEM =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\\s]+)-----END \\1-----");
 
-  /// Whether this key has created a signature. Any thread.
+  /// Checks whether a signature was created with this key. May be called from any thread.
   interface Verifier {
     boolean verify(JWSHeader header, byte[] signed, Base64URL signature)
         throws JOSEException, GeneralSecurityException;
   }
 
-  /// Whether this key can have signed a token with this header.
+  /// Whether a token with this header could have been signed with this key.
   boolean fits(JWSHeader header) {
     return algorithms.contains(header.getAlgorithm())
         && (id == null || header.getKeyID() == null || id.equals(header.getKeyID()));
@@ -74,9 +74,9 @@ record TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier veri
     return verifier.verify(token.getHeader(), token.getSigningInput(), token.getSignature());
   }
 
-  /// Reads a secret from a file, without the line break at its end.
+  /// Reads a secret from a file, without the trailing line break.
   ///
-  /// @throws IOException with the file and the problem
+  /// @throws IOException with a message that names the file and the problem
   static TokenKey readSecret(Path file) throws IOException {
     byte[] all = read(file);
     int end = all.length;
@@ -97,7 +97,7 @@ record TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier veri
 
   /// Reads a public key from a PEM file.
   ///
-  /// @throws IOException with the file and the problem
+  /// @throws IOException with a message that names the file and the problem
   static TokenKey readPublic(Path file) throws IOException {
     Matcher pem = PEM.matcher(new String(read(file), StandardCharsets.US_ASCII));
     if (!pem.find() || !pem.group(1).equals("PUBLIC KEY")) {
@@ -135,7 +135,7 @@ record TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier veri
     throw new InvalidKeySpecException("it is neither RSA nor EC nor Ed25519");
   }
 
-  /// @return null if it is another kind of key
+  /// @return null if the encoded key is of another type
   private static @Nullable PublicKey decode(String kind, X509EncodedKeySpec spec)
       throws GeneralSecurityException {
     try {
@@ -145,8 +145,7 @@ record TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier veri
     }
   }
 
-  /// @throws InvalidKeySpecException if the key is not supported. The message says what would be
-  ///   right
+  /// @throws InvalidKeySpecException if the key is not supported. The message says what is required
   static TokenKey of(@Nullable String id, PublicKey key)
       throws JOSEException, InvalidKeySpecException {
     return switch (key) {
@@ -178,7 +177,7 @@ record TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier veri
     };
   }
 
-  /// The same key with only one of its algorithms.
+  /// Returns a copy of this key that is restricted to one of its algorithms.
   TokenKey only(JWSAlgorithm algorithm) {
     return new TokenKey(
         id, algorithms.contains(algorithm) ? Set.of(algorithm) : Set.of(), verifier);
@@ -188,7 +187,8 @@ record TokenKey(@Nullable String id, Set<JWSAlgorithm> algorithms, Verifier veri
     return verifier::verify;
   }
 
-  /// Uses the JDK, because the library would need another dependency for this.
+  /// Verifies Ed25519 with the JDK, because the JOSE library would need another dependency for
+  /// that.
   private static Verifier ed25519(PublicKey key) {
     return (header, signed, signature) -> {
       Signature check = Signature.getInstance("Ed25519");

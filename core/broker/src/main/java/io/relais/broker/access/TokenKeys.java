@@ -4,19 +4,19 @@ import com.nimbusds.jose.JWSHeader;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Finds keys for tokens: a single one from the configuration ([FixedKey]), or one from a set
-/// ([JwkSet]).
+/// Finds the keys that can verify a token: either a single key from the configuration ([FixedKey]),
+/// or keys from a key set ([JwkSet]).
 interface TokenKeys extends AutoCloseable {
   /// The result of a search.
   sealed interface Found {
-    /// Keys that can have signed the token. Empty if there are none.
+    /// The keys that could have signed the token. The list is empty if there are none.
     record Keys(List<TokenKey> keys) implements Found {}
 
     /// The keys are not available now.
     record Unavailable(Answer.Refuse refusal) implements Found {}
   }
 
-  /// @param callback called once, at once or from another thread
+  /// @param callback called exactly once, either immediately or later from another thread
   void find(JWSHeader header, Consumer<Found> callback);
 
   @Override

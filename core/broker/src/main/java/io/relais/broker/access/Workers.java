@@ -7,8 +7,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Threads for tasks that would block a loop. Addresses take turns, so one with many tasks does not
-/// delay the others. The threads end when there is nothing to do.
+/// A thread pool for tasks that would block a loop. Addresses are served round-robin, so an address
+/// with many tasks does not delay the others. Idle threads exit.
 ///
 /// Owner: any thread. A lock protects `waiting`. Limits: none here. The caller limits the tasks
 /// with a [FairBudget].
@@ -18,7 +18,7 @@ public final class Workers implements AutoCloseable {
   private final LinkedHashMap<String, ArrayDeque<Runnable>> waiting = new LinkedHashMap<>();
   private final ThreadPoolExecutor pool;
 
-  /// @param name the start of the threads' names
+  /// @param name the prefix of the thread names
   public Workers(String name, int threads) {
     pool =
         new ThreadPoolExecutor(
@@ -31,8 +31,8 @@ public final class Workers implements AutoCloseable {
     pool.allowCoreThreadTimeOut(true);
   }
 
-  /// @param address the address that waits for its turn
-  /// @return false if the threads have been stopped
+  /// @param address the client address whose queue the task joins
+  /// @return false if the pool has been shut down
   public boolean execute(String address, Runnable task) {
     synchronized (waiting) {
       if (pool.isShutdown()) {
@@ -59,13 +59,13 @@ public final class Workers implements AutoCloseable {
       }
       Runnable task = first.getValue().poll();
       if (!first.getValue().isEmpty()) {
-        waiting.put(first.getKey(), first.getValue()); // behind all others
+        waiting.put(first.getKey(), first.getValue()); // move to the back of the queue
       }
       return task;
     }
   }
 
-  /// Waiting tasks still run.
+  /// Shuts down the pool. Tasks that are already waiting still run.
   @Override
   public void close() {
     synchronized (waiting) {

@@ -68,7 +68,8 @@ public final class AdminExecutor implements AutoCloseable {
     return result;
   }
 
-  /// The stored sessions of these clients, by client id. Clients without one are left out.
+  /// Returns the stored sessions of these clients, keyed by client ID. Clients without a stored
+  /// session are omitted.
   public CompletableFuture<Map<String, KeptSession>> keptSessions(List<String> clientIds) {
     return queryState(
         state -> {

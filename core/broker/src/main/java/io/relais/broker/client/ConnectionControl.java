@@ -11,26 +11,27 @@ import io.relais.protocol.ReasonCode;
 public interface ConnectionControl {
   String POLICY_FAILED = "a policy has failed";
 
-  /// The client IDs of this node's bridges start with this.
+  /// The prefix of the client IDs of this node's bridges.
   String BRIDGE_PREFIX = "$bridge/";
 
   Outbox outbox();
 
   ConnectionTrace trace();
 
-  /// What the broker must do before it acknowledges messages of this client, unless a rule says
-  /// otherwise.
+  /// The acknowledgement level for this client's messages, unless a rule for the topic overrides
+  /// it.
   AckLevel ackLevel();
 
   /// The largest payload that the listener accepts.
   int payloadBytesMax();
 
-  /// The name of the setting behind [#payloadBytesMax], for messages.
+  /// The name of the setting that determines [#payloadBytesMax], for error messages.
   String payloadSetting();
 
-  /// See [io.relais.broker.loop.HugePackets#bytesMax].
+  /// Checks whether the heap has room for a very large packet. See
+  /// [io.relais.broker.loop.HugePackets#bytesMax].
   ///
-  /// @return false if the heap has no room for the packet. Then the connection ends
+  /// @return false if there is no room, in which case the connection is closed
   boolean admitHugePacket(int packetBytes, int heldBytes, int storedCopies);
 
   /// Whether the client is a bridge of this node.

@@ -13,8 +13,8 @@ import io.relais.protocol.ProtocolVersion;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// Records what operators can see of a connection. The [Timeline] of the loop always gets the
-/// important packets and events. While somebody watches the client, every packet is recorded.
+/// Records what operators can see of a connection. The loop's [Timeline] always gets the important
+/// packets and events. While the client is being watched, every packet is recorded.
 ///
 /// Owner: the connection's loop.
 public final class ConnectionTrace {
@@ -22,9 +22,9 @@ public final class ConnectionTrace {
   private final Watches watches;
   private final Outbox outbox;
   private final SocketAddress address;
-  private @Nullable Client client; // null: CONNECT did not come yet
-  private @Nullable String claimedName; // the user name in CONNECT, until the log-in is over
-  private @Nullable Probe probe; // null: nobody watches this client
+  private @Nullable Client client; // null until CONNECT arrives
+  private @Nullable String claimedName; // the user name in CONNECT, until the login completes
+  private @Nullable Probe probe; // null unless this client is being watched
 
   public ConnectionTrace(Timeline timeline, Watches watches, Outbox outbox, SocketAddress address) {
     this.timeline = timeline;
@@ -33,19 +33,19 @@ public final class ConnectionTrace {
     this.address = address;
   }
 
-  /// @param claimed the user name in CONNECT, which nobody has checked yet
+  /// @param claimed the user name in CONNECT, which has not been verified yet
   public void onConnect(Client connecting, @Nullable String claimed) {
     claimedName = claimed;
     onRenamed(connecting);
   }
 
-  /// The client has another client ID or user name than before.
+  /// Called when the client's ID or user name has changed.
   public void onRenamed(Client known) {
     client = known;
     refreshWatches();
   }
 
-  /// The login is complete, so the user name in CONNECT no longer matters.
+  /// Called when the login is complete, so the user name in CONNECT no longer matters.
   public void onOpen() {
     claimedName = null;
     refreshWatches();
@@ -119,7 +119,7 @@ public final class ConnectionTrace {
     return Client.written(address);
   }
 
-  /// For logs. Contains only the address and the client ID.
+  /// Returns a description for logs, with only the address and the client ID.
   @Override
   public String toString() {
     return client == null

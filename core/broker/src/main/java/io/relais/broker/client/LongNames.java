@@ -4,15 +4,15 @@ import io.relais.broker.access.ByteBudget;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.protocol.Topics;
 
-/// Counts the memory for the long names of a connection: the filters of a transient session, or
-/// topic aliases. Names of usual length do not count, because their number is limited.
+/// Accounts for the memory used by a connection's long names: the filters of a transient session,
+/// or topic aliases. Names of normal length are not charged, because their number is limited.
 ///
-/// Owner: the connection's loop. Limits: a number of bytes for the connection, and one for all
+/// Owner: the connection's loop. Limits: one byte limit for the connection, and another for all
 /// connections of the loop.
 public final class LongNames {
   static final int USUAL_BYTES = 128;
   private static final int USUAL_LEVELS = 10;
-  private static final int LEVEL_BYTES = 90; // a node of the tree
+  private static final int LEVEL_BYTES = 90; // one node of the subscription tree
 
   private final ByteBudget ofLoop;
   private final long max;
@@ -25,7 +25,7 @@ public final class LongNames {
 
   public static long bytesOf(SubscriptionFilter filter) {
     int levels = Topics.levels(filter.filter());
-    return 2 * bytesOf(filter.text().length()) // once whole, once in levels
+    return 2 * bytesOf(filter.text().length()) // stored once as a whole, and once split into levels
         + (long) LEVEL_BYTES * Math.max(0, levels - USUAL_LEVELS);
   }
 
@@ -33,7 +33,7 @@ public final class LongNames {
     return Math.max(0, length - USUAL_BYTES);
   }
 
-  /// @return false if there is no room. Then nothing changes
+  /// @return false if there is no room, in which case nothing is taken
   public boolean take(long bytes) {
     if (bytes == 0) {
       return true;
@@ -45,7 +45,7 @@ public final class LongNames {
     return true;
   }
 
-  /// Must not return more than was taken.
+  /// Returns bytes to the budget, but never more than were taken.
   public void giveBack(long bytes) {
     long given = Math.min(bytes, taken);
     taken -= given;

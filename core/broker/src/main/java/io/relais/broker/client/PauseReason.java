@@ -9,9 +9,9 @@ public enum PauseReason {
   POLICY,
   /// Too many messages of the client are unacknowledged.
   ACKS,
-  /// In a cluster: the client's next message would overtake earlier ones.
+  /// In a cluster, the client's next message would overtake its earlier messages.
   ORDER,
-  /// The client's next message waits for the writes of earlier ones, see `WriteWait`.
+  /// The client's next message is waiting for its earlier messages to be written. See `WriteWait`.
   WRITE,
   /// The store or another loop cannot keep up.
   RELIEF,
@@ -20,6 +20,6 @@ public enum PauseReason {
   /// The client exceeds its rate limits.
   RATE;
 
-  /// One bit for each reason, so that a connection needs no set.
+  /// This reason's bit in a mask, so that a connection does not need a set of reasons.
   public final int bit = 1 << ordinal();
 }

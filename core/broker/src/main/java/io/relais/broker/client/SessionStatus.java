@@ -68,7 +68,7 @@ public final class SessionStatus {
     return client;
   }
 
-  /// The user name after the login. Any thread.
+  /// Returns the authenticated user name. May be called from any thread.
   public @Nullable String username() {
     return username;
   }
@@ -94,7 +94,7 @@ public final class SessionStatus {
     return policyVersion;
   }
 
-  /// The rules for this client; null if the decisions do not come from rules.
+  /// Returns the access rules for this client, or null if the policy is not based on rules.
   public @Nullable Rules rules() {
     return livePolicy.rules(client);
   }
@@ -104,7 +104,8 @@ public final class SessionStatus {
     return !parts.others().isOpen();
   }
 
-  /// Identifies the claim in the store; 0: the store has nothing of this session.
+  /// Returns the number that identifies the session's claim in the store, or 0 if the store has no
+  /// record of this session.
   public long epoch() {
     return epoch;
   }
@@ -130,7 +131,7 @@ public final class SessionStatus {
     username = authenticated.username();
   }
 
-  /// The access rules may have changed.
+  /// Called when the access rules may have changed.
   public void onPolicy() {
     parts = livePolicy.partsFor(client);
     policy = parts.both();

@@ -47,7 +47,7 @@ public final class Admission {
   private final Store store;
   private final Loop loop;
   private final Connection connection;
-  private @Nullable Client client; // from CONNECT on
+  private @Nullable Client client; // set when CONNECT arrives
   private @Nullable Login login; // dropped at CONNACK, unless the client may re-authenticate
   private @Nullable Tenant tenant;
   private boolean isCountedByTenant;
@@ -68,7 +68,8 @@ public final class Admission {
     this.connection = connection;
   }
 
-  /// Null before CONNECT. The identity is unverified until the login succeeds.
+  /// Returns the client, or null before CONNECT. Its identity is not verified until the login
+  /// succeeds.
   @Nullable Client client() {
     return client;
   }
@@ -102,7 +103,7 @@ public final class Admission {
     login.begin(unverified, connect, peer.certifiedName());
   }
 
-  /// The login was successful.
+  /// Called when the login has succeeded.
   void onLoggedIn(Client authenticated) {
     assert loop.inEventLoop();
     client = withGroups(authenticated);
@@ -124,7 +125,8 @@ public final class Admission {
   private void onPlaced(Client known) {
     client = known;
     trace().onRenamed(known);
-    if (authentication.hasRemoved(known)) { // while its password was checked
+    // the user was removed while the password was being checked
+    if (authentication.hasRemoved(known)) {
       refuseLogin(ReasonCode.BAD_USER_NAME_OR_PASSWORD, USER_REMOVED);
       return;
     }
@@ -141,7 +143,7 @@ public final class Admission {
     askPolicy(known, () -> life().continueConnect(ConnectHandler::onAdmitted));
   }
 
-  /// @param detail for the log. The client only learns that its login was refused
+  /// @param detail the cause, for the log. The client only learns that its login was refused
   void refuseLogin(ReasonCode reason, String detail) {
     refuseLogin(new Answer.Refuse(reason, detail));
   }
@@ -163,7 +165,7 @@ public final class Admission {
     return true;
   }
 
-  /// @param exceededLimit the limit that is exceeded, or null
+  /// @param exceededLimit the name of the rate limit that is exceeded, or null if none is
   /// @return whether the client was refused
   private boolean refuseIfTooFast(@Nullable String exceededLimit) {
     if (exceededLimit == null) {
@@ -181,7 +183,7 @@ public final class Admission {
     return true;
   }
 
-  /// Checks bans once more before CONNACK, because a ban may be newer than the first check.
+  /// Checks bans again before CONNACK, because a ban may have been added since the first check.
   ///
   /// @return whether the client was refused
   boolean refuseIfBannedSince() {
@@ -222,14 +224,14 @@ public final class Admission {
     return full != null;
   }
 
-  /// The connection has ended.
+  /// Called when the connection has ended.
   void onEnd() {
     if (isCountedByTenant && tenant != null && client != null) {
       tenant.leave(client.clientId());
     }
   }
 
-  /// The tenants have changed.
+  /// Called when the tenants have changed.
   public void onTenancy() {
     if (policyAsked
         && client != null
@@ -250,6 +252,8 @@ public final class Admission {
   }
 
   /// Ends the connection if the client's tenant has changed.
+  ///
+  /// @return whether the connection was ended
   private boolean leavesTenant(Client now) {
     if (!policyAsked
         || rules.tenancy().place(now) instanceof Tenancy.Placed placed
@@ -294,7 +298,7 @@ public final class Admission {
 
   // ---- changes while the client is connected
 
-  /// The bans have changed.
+  /// Called when the bans have changed.
   public void onBans(BanList bans) {
     assert loop.inEventLoop();
     if (client == null || life().isOver() || connection.isOfBridge()) {
@@ -312,7 +316,7 @@ public final class Admission {
     }
   }
 
-  /// The access rules have changed.
+  /// Called when the access rules have changed.
   public void onPolicy() {
     assert loop.inEventLoop();
     Session session = connection.session();
@@ -322,7 +326,7 @@ public final class Admission {
     askAgain();
   }
 
-  /// The groups of these users have changed, or the users were deleted.
+  /// Called when these users were deleted or their groups have changed.
   public void onUsersChanged(Set<String> usernames) {
     assert loop.inEventLoop();
     Client known = client;
@@ -343,14 +347,14 @@ public final class Admission {
     }
   }
 
-  /// @param detail for the log. The client only learns that it failed
+  /// @param detail the cause, for the log. The client only learns that re-authentication failed
   void refuseReauthentication(ReasonCode reason, String detail) {
     LOG.debug("{} failed to re-authenticate: {}", connection, detail);
     loop.counters().increment(Counter.ofRefusedLogin(reason));
     life().disconnect(ReasonCode.NOT_AUTHORIZED, "re-authentication failed");
   }
 
-  /// The client has authenticated again, perhaps as another user.
+  /// Called when the client has re-authenticated, possibly as another user.
   void onReauthenticated(Client identity) {
     Client known = withGroups(identity);
     trace().onRenamed(known);
@@ -373,7 +377,8 @@ public final class Admission {
     askAgain();
   }
 
-  /// If an earlier check is still running, the client must pass both.
+  /// Checks again whether the policy lets the client connect. If an earlier check is still running,
+  /// the client must pass both checks.
   private void askAgain() {
     if (policyAsked && client != null && !life().isOver()) {
       askPolicy(client, () -> {});
@@ -416,8 +421,8 @@ public final class Admission {
         : PublishTracing.decided(deciding, deciding.onConnect(identity), identity);
   }
 
-  /// Adds the groups of a user that the store knows. This must happen on the loop: if the groups
-  /// change at the same time, [#onUsersChanged] then finds this client.
+  /// Adds the user's groups if the user is kept in the store. This must run on the loop, so that
+  /// [#onUsersChanged] finds this client if the groups change concurrently.
   private Client withGroups(Client identity) {
     String username = identity.username();
     return identity.grant().ofStoredUser() && username != null

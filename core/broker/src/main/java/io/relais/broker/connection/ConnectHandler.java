@@ -51,7 +51,8 @@ final class ConnectHandler {
 
   private static final Logger LOG = LoggerFactory.getLogger(ConnectHandler.class);
 
-  /// Some clients, like Paho Python, fail at a larger Maximum Packet Size.
+  /// The upper limit for the Maximum Packet Size in CONNACK. Some clients, such as Paho Python,
+  /// fail on a larger value.
   private static final long ANNOUNCED_BYTES_MAX = 268_435_455;
 
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -164,8 +165,8 @@ final class ConnectHandler {
         : null;
   }
 
-  /// An estimate of the memory that CONNECT needs: text can need two bytes for each byte in the
-  /// packet, and each property is an object.
+  /// Estimates the heap memory that the CONNECT needs: a string can need two bytes for each byte in
+  /// the packet, and each property is an object.
   private int heapBytes() {
     Packet.Will will = connect.will();
     int properties =
@@ -196,7 +197,7 @@ final class ConnectHandler {
     return connect.clientId().isEmpty();
   }
 
-  /// A name with 128 random bits in 22 characters. [MQTT-3.2.2-16]
+  /// Generates a client ID that contains 128 random bits, encoded in 22 characters. [MQTT-3.2.2-16]
   private static String assignedId() {
     byte[] bits = new byte[16];
     RANDOM.nextBytes(bits);
@@ -258,7 +259,8 @@ final class ConnectHandler {
     return known;
   }
 
-  /// @return null if a rule applies to the topic but cannot rewrite it
+  /// Returns the will after topic rewriting, or null if a rewrite rule matches the topic but cannot
+  /// rewrite it.
   private Packet.@Nullable Will rewritten(Packet.Will will, Client publisher) {
     Mount mount = publisher.mount();
     return switch (rules.rewrites().now().ofTopic(will.topic(), publisher)) {
@@ -349,8 +351,8 @@ final class ConnectHandler {
 
   // ---- the session
 
-  /// @param will the will to store. The session's later policy checks use the will as it was before
-  ///   interception
+  /// @param will the will to store, or null. The session's later policy checks use the will as it
+  ///   was before interception
   private void takeSession(Packet.@Nullable Will will) {
     if (store.silentMillis() >= Connection.CONNECT_STORE_MILLIS) {
       life.refuseForMaintenance(ReasonCode.SERVER_UNAVAILABLE, Connection.NO_MAJORITY);
@@ -365,7 +367,7 @@ final class ConnectHandler {
     connection.claim().take(session, withWill(will), this);
   }
 
-  /// The expiry that the client requests, up to the limit.
+  /// Returns the session expiry that the client requested, capped at the configured limit.
   private long expirySeconds() {
     long requestedSeconds =
         connect.version().isV5()
@@ -383,9 +385,9 @@ final class ConnectHandler {
 
   // ---- CONNACK
 
-  /// The client has its session.
+  /// Called when the client has obtained its session. Sends CONNACK.
   ///
-  /// @param present whether the store had a session of this client
+  /// @param present whether the store already had a session for this client
   void onSession(Session session, boolean present) {
     if (admission.refuseIfBannedSince()) {
       return;
@@ -419,8 +421,8 @@ final class ConnectHandler {
     }
   }
 
-  /// The keep-alive time of the client, up to the limit. Only MQTT 5.0 can tell the client about a
-  /// lower value.
+  /// Returns the client's keep-alive, capped at the configured limit. The cap applies only to MQTT
+  /// 5.0, because earlier versions cannot tell the client about a lower value.
   private int keepAliveSeconds() {
     int requestedSeconds = connect.keepAliveSeconds();
     int maxSeconds = (int) settings.limits().keepAlive().toSeconds();

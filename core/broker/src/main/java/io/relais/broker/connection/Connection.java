@@ -86,7 +86,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
   private final Admission admission;
   private final SessionClaim claim;
 
-  /// @param channel is active and has a [Peer#KEY]
+  /// @param channel an active channel that has the [Peer#KEY] attribute
   public Connection(Services services, LoopParts parts, OpenListener via, Channel channel) {
     this.services = services;
     this.parts = parts;
@@ -129,7 +129,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
         new SessionClaim(loop, services.sessionRegistry(), services.store(), services.remote());
   }
 
-  /// The time for CONNECT that is left after the handshake.
+  /// Returns how much of the connect timeout remains after the handshake.
   private static int connectMillis(Channel channel, Peer peer) {
     Long deadlineNanos = channel.attr(Peer.CONNECT_DEADLINE_NANOS).get();
     return (int)
@@ -138,13 +138,13 @@ public final class Connection extends ChannelInboundHandlerAdapter
             : Math.max(1, (deadlineNanos - System.nanoTime()) / 1_000_000));
   }
 
-  // ---- events of the channel
+  // ---- channel events
 
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
     assert loop.inEventLoop();
     if (!channel.isActive()) {
-      return; // it closed at the end of its handshake
+      return; // the channel closed at the end of its handshake
     }
     channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true); // see PacketReader
     parts.connections().add(this);
@@ -206,7 +206,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
   public void channelWritabilityChanged(ChannelHandlerContext ctx) {
     assert loop.inEventLoop();
     if (channel.isWritable()) {
-      // As a task, because a write in the middle of a delivery can cause this event.
+      // Run as a separate task, because a write in the middle of a delivery can trigger this event.
       loop.eventLoop().execute(this::onRoom);
     }
   }
@@ -248,7 +248,8 @@ public final class Connection extends ChannelInboundHandlerAdapter
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     boolean isPeerError =
-        cause instanceof IOException || cause.getCause() instanceof IOException; // broken TLS
+        // a TLS error has an IOException as its cause
+        cause instanceof IOException || cause.getCause() instanceof IOException;
     if (isPeerError) {
       LOG.debug("{} went away: {}", this, cause.toString());
     } else {
@@ -305,7 +306,8 @@ public final class Connection extends ChannelInboundHandlerAdapter
   }
 
   private void onPacket(Session session, Packet packet) throws MalformedPacket {
-    parts.distributor().deliverOwn(); // the responses must follow the client's own messages
+    // responses must be sent after the messages that the client has just published
+    parts.distributor().deliverOwn();
     switch (packet) {
       case Packet.Unsubscribe unsubscribe -> {
         var request =
@@ -381,7 +383,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
         ReasonCode.PROTOCOL_ERROR, "Only a server may send " + packet.type());
   }
 
-  /// The connection must be open.
+  /// Creates an empty request. The connection must be open.
   SubscribeRequest newSubscribeRequest() {
     return new SubscribeRequest(
         requireNonNull(claim.session()),
@@ -400,7 +402,8 @@ public final class Connection extends ChannelInboundHandlerAdapter
   }
 
   void subscribe(SubscribeRequest request) {
-    parts.distributor().deliverOwn(); // the client may subscribe to what it has just published
+    // the client may subscribe to a topic that it has just published to
+    parts.distributor().deliverOwn();
     reader.pause(PauseReason.ANSWER);
     request.run(this::answerAndReadOn);
   }
@@ -429,7 +432,8 @@ public final class Connection extends ChannelInboundHandlerAdapter
 
   // ---- clients that break the protocol
 
-  /// A packet exceeds the size limit. Only its first bytes, from `at` to `end`, may have arrived.
+  /// Handles a packet that exceeds the size limit. Possibly only its first bytes, from `at` to
+  /// `end`, have arrived.
   ///
   /// @return the error that ends the connection
   MalformedPacket onTooLarge(byte[] array, int at, int end, int packetBytes, int packetBytesMax) {
@@ -448,7 +452,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
       return new MalformedPacket(ReasonCode.PACKET_TOO_LARGE, detail);
     }
     PublishView view = parts.buffers().publishView();
-    // If only the properties are unreadable, the layout of MQTT 3 still gives the topic.
+    // If only the properties are unreadable, parsing the packet as MQTT 3 still yields the topic.
     if (PacketDecoder.publishStart(replies.version(), array, at, end, view)
         || PacketDecoder.publishStart(ProtocolVersion.MQTT_3_1_1, array, at, end, view)) {
       int payloadBytes = packetBytes - (view.payloadStart() - at);
@@ -464,7 +468,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
     trace.note("violated the protocol: " + e.getMessage());
     switch (life.phase()) {
       case WAITING -> {
-        // Answer only if the client can read the answer, and never with success.
+        // Respond only if the client can parse the response, and never with success.
         int level = PacketDecoder.connectLevel(array, at, end);
         if (level < 0) {
           Cause other = Cause.ofOtherProtocol(Cause.Protocol.MQTT, array, at, end);
@@ -483,7 +487,8 @@ public final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /// Closes the connection because other connections need the memory of its incomplete packet.
+  /// Closes the connection because other connections need the memory that its incomplete packet
+  /// occupies.
   void onCrowdedOut() {
     assert loop.inEventLoop();
     boolean open = life.isOpen();
@@ -515,7 +520,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
     return false;
   }
 
-  // ---- for the session
+  // ---- methods that the session calls
 
   @Override
   public boolean maySubscribe() {
@@ -597,12 +602,12 @@ public final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
-  /// The connection has closed.
+  /// Called when the connection has closed.
   void unregister() {
     parts.connections().remove(this);
   }
 
-  /// Any thread.
+  /// May be called from any thread.
   boolean isConnected() {
     return channel.isActive();
   }
@@ -649,8 +654,9 @@ public final class Connection extends ChannelInboundHandlerAdapter
     return admission;
   }
 
-  /// Ends the connection if its client has waited for the store for too long. Without a majority of
-  /// the cluster, the store does not answer. The client can then connect to another node.
+  /// Ends the connection if its client has waited too long for the store, so that the client can
+  /// connect to another node. The store does not respond while this node cannot reach a majority of
+  /// the cluster.
   void onSilentStore(long silentMillis) {
     assert loop.inEventLoop();
     Session session = claim.session();
@@ -671,12 +677,13 @@ public final class Connection extends ChannelInboundHandlerAdapter
     return claim;
   }
 
-  /// Null until the client asks for a session, see [SessionClaim#session].
+  /// Returns the session, or null if the client has not requested one yet. See
+  /// [SessionClaim#session].
   public @Nullable Session session() {
     return claim.session();
   }
 
-  /// For logs. Contains only the address and the client ID.
+  /// Describes the connection for logs, with only the address and the client ID.
   @Override
   public String toString() {
     return trace.toString();

@@ -18,20 +18,20 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
   /// How long the client may take to close the connection after our last packet.
   private static final long CLOSE_MILLIS = 2_000;
 
-  /// Replaces [#CLOSE_MILLIS] while a caller waits for the store to release the session, for
-  /// example when the client is redirected to another node.
+  /// The timeout that replaces [#CLOSE_MILLIS] while a caller waits for the store to release the
+  /// session, for example when the client is redirected to another node.
   private static final long RELEASE_MILLIS = 5_000;
 
-  /// How long we handle the remaining packets of a client that has closed the connection. Rate
-  /// limits may delay them.
+  /// The time limit for handling the remaining packets of a client that has closed the connection.
+  /// Rate limits may delay these packets.
   private static final long LEFT_INPUT_MILLIS = 10_000;
 
-  /// How long a login check may take, in addition to the connect timeout of the listener. The
-  /// client is waiting for us during this time.
+  /// How long a login check may take, in addition to the listener's connect timeout. During this
+  /// time, the client is waiting for the broker.
   private static final long LOGIN_MILLIS = 60_000;
 
-  /// So many bytes of an incomplete packet count as a sign of life. If every byte did, a client
-  /// could keep a connection open forever with a packet that never ends.
+  /// The number of bytes of an incomplete packet that count as client activity. If every byte
+  /// counted, a client could keep a connection open forever with a packet that never ends.
   private static final int PROGRESS_BYTES = 1024;
 
   private final Loop loop;
@@ -44,7 +44,7 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
   private long lastSignMillis; // the client's last activity
   private int bytesSinceSign;
   private int keepAliveSeconds;
-  private long outputTakenBytes; // at the last call of `takesOutput`
+  private long outputTakenBytes; // the outbox's `takenBytes` at the last call of `hasReadOutput`
 
   /// @param connectMillis the time that is left for CONNECT
   Deadlines(Loop loop, TimerWheel wheel, Connection connection, int connectMillis) {
@@ -61,7 +61,7 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
     return openedMillis;
   }
 
-  /// When the client last showed that it is alive.
+  /// Returns the time of the client's last activity.
   @Override
   public long seenMillis() {
     return connection.reader().isHandling() ? loop.nowMillis() : lastSignMillis;
@@ -96,14 +96,14 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
   /// Called when CONNACK is sent.
   void onOpen(int keepAliveSecondsOfClient) {
     keepAliveSeconds = keepAliveSecondsOfClient;
-    onSignOfLife(); // until now the client waited for us
+    onSignOfLife(); // until now, the client was waiting for the broker
     // The timer wheel next checks this connection at the connect timeout, which may be too late.
     if (deadlineMillis() < connectEndsMillis() || loop.nowMillis() >= connectEndsMillis()) {
       wheel.add(this, loop.nowMillis());
     }
   }
 
-  /// The client has stopped sending, or we are closing the connection.
+  /// Called when the client has stopped sending, or when the broker starts to close the connection.
   void onEndBegan() {
     endBeganMillis = loop.nowMillis();
     wheel.add(this, endBeganMillis);

@@ -30,14 +30,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The phases of a connection, and all ways to end it. Whatever the reason, [#leave] first releases
-/// the session. Then the channel closes, either at once or after our last packet.
+/// Tracks the phase of a connection, and contains all the ways to end it. Whatever the reason,
+/// [#leave] first releases the session. Then the channel closes, either immediately or after the
+/// broker's last packet.
 ///
 /// Owner: the connection's loop.
 public final class Lifecycle implements SessionConnection.Termination {
   private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
 
-  /// How long a disconnect for maintenance waits for the store, which may have no majority.
+  /// How long a disconnect for maintenance waits for the store, which may be unable to reach a
+  /// majority of the cluster.
   private static final long RELEASE_MILLIS = 3_000;
 
   /// A connection never returns to an earlier phase, but may skip one.
@@ -104,7 +106,7 @@ public final class Lifecycle implements SessionConnection.Termination {
     opening.begin();
   }
 
-  /// Continues with CONNECT, unless the connection has ended.
+  /// Runs the next step of handling CONNECT, unless the connection has ended.
   void continueConnect(Consumer<ConnectHandler> step) {
     assert loop.inEventLoop();
     if (opening != null) {
@@ -146,7 +148,7 @@ public final class Lifecycle implements SessionConnection.Termination {
     sendRefusal(reason, detail, properties);
   }
 
-  /// The cause goes to the log. The client only learns that its login was refused.
+  /// Refuses a login and logs the cause. The client only learns that its login was refused.
   void refuseLogin(Answer.Refuse refusal) {
     ReasonCode reason = refusal.reason();
     String detail = refusal.why();
@@ -161,7 +163,7 @@ public final class Lifecycle implements SessionConnection.Termination {
         Properties.builder());
   }
 
-  /// The access rules do not let the client connect.
+  /// Refuses a client that the access rules do not allow to connect.
   ///
   /// @param rule the deciding rule, which is not revealed to the client
   void refuseByRule(String detail, String rule) {
@@ -169,20 +171,21 @@ public final class Lifecycle implements SessionConnection.Termination {
     sendRefusal(ReasonCode.NOT_AUTHORIZED, detail, Properties.builder());
   }
 
-  /// CONNECT is malformed. The client gets no explanation, because it may not accept such a large
-  /// packet.
+  /// Refuses a malformed CONNECT. The client gets no explanation, because that could make the
+  /// CONNACK larger than the client accepts.
   void refuseMalformed(MalformedPacket e, @Nullable String clientId) {
     logRefusal(e.reason(), RefusalLog.cause(e.reason(), e.getMessage(), clientId));
     sendRefusal(e.reason(), null, Properties.builder());
   }
 
-  /// Closes without a response, because a client that sent no CONNECT could not parse one.
+  /// Closes the connection without a response, because a client that has not sent CONNECT could not
+  /// parse a CONNACK.
   void closeStranger(ReasonCode reason, Cause cause) {
     logRefusal(reason, cause);
     closeNow();
   }
 
-  /// The client has not logged in in time.
+  /// Closes the connection because the client did not log in before the timeout.
   void closeLate() {
     Cause cause =
         !isOpening()
@@ -194,7 +197,8 @@ public final class Lifecycle implements SessionConnection.Termination {
     closeNow();
   }
 
-  /// Health checks disconnect without sending a byte, so such connections are not logged.
+  /// Logs a client that disconnected before CONNACK. Connections that sent no bytes are not logged,
+  /// because health checks behave this way.
   private void logIfLeftEarly() {
     if (isOpening()) {
       logRefusal(null, Cause.LEFT_BEFORE_CONNACK);
@@ -214,7 +218,7 @@ public final class Lifecycle implements SessionConnection.Termination {
     logRefusal(reason, RefusalLog.cause(reason, detail, null));
   }
 
-  /// @param reason null: the client has left
+  /// @param reason the reason code, or null if the client closed the connection
   private void logRefusal(@Nullable ReasonCode reason, Cause cause) {
     Peer peer = connection.peer();
     Client unverified =
@@ -229,7 +233,7 @@ public final class Lifecycle implements SessionConnection.Termination {
   private void sendRefusal(
       ReasonCode reason, @Nullable String detail, Properties.Builder properties) {
     countRefusal(reason, detail);
-    // Without the will, because the client was never connected.
+    // The will is not published, because the client was never connected.
     if (connection.replies().refuse(reason, detail, properties)) {
       closeAfterSending(null, Command.Parting.GOODBYE);
     } else {
@@ -277,17 +281,17 @@ public final class Lifecycle implements SessionConnection.Termination {
     }
   }
 
-  /// CONNACK is larger than the client allows. [MQTT-3.1.2-24]
+  /// Closes the connection because the CONNACK is larger than the client allows. [MQTT-3.1.2-24]
   void closeUnanswered() {
     connection.trace().note("is closed: its Maximum Packet Size leaves no room for CONNACK");
     logDisconnect(ReasonCode.PROTOCOL_ERROR, "its Maximum Packet Size leaves no room for CONNACK");
-    // Without the will, because the client does not know that it was connected.
+    // The will is not published, because the client does not know that it was connected.
     closeNow(ReasonCode.PACKET_TOO_LARGE, Command.Parting.GOODBYE, -1);
   }
 
-  /// The client sent DISCONNECT.
+  /// Called when the client has sent DISCONNECT.
   ///
-  /// @param newExpirySeconds the new expiry of the session; -1: unchanged
+  /// @param newExpirySeconds the new session expiry, or -1 to leave it unchanged
   void onDisconnect(ReasonCode clientReason, long newExpirySeconds) {
     connection.outbox().resume(); // send the pending responses to earlier packets
     if (clientReason == ReasonCode.SUCCESS) { // [MQTT-3.14.4-3]
@@ -319,7 +323,7 @@ public final class Lifecycle implements SessionConnection.Termination {
     }
   }
 
-  /// Handling the remaining packets takes too long.
+  /// Closes the connection because handling its remaining packets is taking too long.
   void closeLeftInput() {
     if (connection.claim().isAwaited()) {
       disconnect(ReasonCode.SESSION_TAKEN_OVER, null);
@@ -328,9 +332,10 @@ public final class Lifecycle implements SessionConnection.Termination {
     }
   }
 
-  /// The client has connected to another node, and the store has given it the session.
+  /// Called when the client has connected to another node, and the store has given the session to
+  /// that connection.
   ///
-  /// @param epoch identifies the claim that the session had before
+  /// @param epoch identifies the session's previous claim
   @Override
   public void onSessionTaken(long epoch) {
     assert loop.inEventLoop();
@@ -340,8 +345,8 @@ public final class Lifecycle implements SessionConnection.Termination {
     }
   }
 
-  /// The client has connected again. The new connection waits until this one has released the
-  /// session.
+  /// Releases the session because the client has connected again. The new connection waits for the
+  /// release.
   ///
   /// @param onEnded runs on this loop after the session has ended
   @Override
@@ -381,9 +386,10 @@ public final class Lifecycle implements SessionConnection.Termination {
     closeNow();
   }
 
-  // ---- maintenance: the client should connect again, see MaintenanceReasonCodes
+  // ---- maintenance: the client should reconnect, see MaintenanceReasonCodes
 
-  /// This node drains. The client's will is published only if it does not come back in time.
+  /// Disconnects the client because this node is draining. The client's will is published only if
+  /// the client does not reconnect in time.
   public void sendAway() {
     assert loop.inEventLoop();
     ClusterControl cluster = store.control();
@@ -403,18 +409,19 @@ public final class Lifecycle implements SessionConnection.Termination {
     }
   }
 
-  /// The broker stops.
+  /// Closes the connection because the broker is shutting down.
   public void shutDown() {
     assert loop.inEventLoop();
     if (phase == Phase.OPEN) {
       closeAfterRelease(ReasonCode.SERVER_SHUTTING_DOWN, null, Properties.builder());
-    } else if (!isOver() || !store.isDraining()) { // else sendAway is closing the connection
+      // otherwise, sendAway is already closing the connection
+    } else if (!isOver() || !store.isDraining()) {
       closeNow(ReasonCode.SERVER_SHUTTING_DOWN, Command.Parting.BY_SERVER, -1);
     }
   }
 
-  /// Closes the connection only when the store has released the session. A claim from another node
-  /// that came first would count as a takeover, and publish the will.
+  /// Closes the connection only after the store has released the session. If a claim from another
+  /// node arrived before the release, it would count as a takeover and publish the will.
   private void closeAfterRelease(
       ReasonCode reason, @Nullable String detail, Properties.Builder properties) {
     Runnable close =
@@ -437,7 +444,7 @@ public final class Lifecycle implements SessionConnection.Termination {
     beginToClose(reason, Command.Parting.BY_SERVER);
   }
 
-  /// Like [#disconnect], so the will is published.
+  /// Like [#disconnect], but for maintenance. The will is still published.
   public void disconnectForMaintenance(ReasonCode reason, String detail) {
     disconnect(reason, detail, isOpen() && sendsMaintenanceReason());
   }
@@ -477,11 +484,11 @@ public final class Lifecycle implements SessionConnection.Termination {
 
   // ---- ending
 
-  /// Releases the session and accepts no more packets. This happens before the channel closes. So
-  /// when a client sees that the connection is closed, the session is free.
+  /// Releases the session and stops accepting packets. This happens before the channel closes, so
+  /// the session is free by the time the client sees that the connection is closed.
   ///
-  /// @param reason for events; null: the connection was lost
-  /// @param newExpirySeconds the new expiry of the session; -1: unchanged
+  /// @param reason the reason to report in events, or null if the connection was lost
+  /// @param newExpirySeconds the new session expiry, or -1 to leave it unchanged
   private void leave(@Nullable ReasonCode reason, Command.Parting parting, long newExpirySeconds) {
     assert loop.inEventLoop();
     if (isOver()) {
@@ -490,7 +497,7 @@ public final class Lifecycle implements SessionConnection.Termination {
     Session session = connection.session();
     boolean wasOpen = phase == Phase.OPEN;
     phase = Phase.CLOSING;
-    opening = null; // a log-in that is still being checked must not hold on to CONNECT
+    opening = null; // a login that is still being checked must not keep the CONNECT in memory
     connection.reader().limitBy(null);
     connection.admission().onEnd();
     if (wasOpen && reason == ReasonCode.SESSION_TAKEN_OVER) {
@@ -505,8 +512,8 @@ public final class Lifecycle implements SessionConnection.Termination {
     connection.claim().end(parting, newExpirySeconds);
   }
 
-  /// Closes our side of the connection after everything is sent. The other side stays open for a
-  /// while. Otherwise, the client might never read our last packet.
+  /// Closes the broker's side of the connection after all output is sent. The client's side stays
+  /// open for a while, because the client might otherwise never read the last packet.
   private void closeAfterSending(@Nullable ReasonCode reason, Command.Parting parting) {
     if (isOver()) {
       return;
@@ -542,7 +549,7 @@ public final class Lifecycle implements SessionConnection.Termination {
     }
   }
 
-  /// The channel is closed, and no packets are left to handle.
+  /// Called when the channel is closed and no packets are left to handle.
   void onClosed() {
     if (phase == Phase.CLOSED) {
       return;

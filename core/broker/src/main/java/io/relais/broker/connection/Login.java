@@ -19,14 +19,15 @@ import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out who the client is: by user name and password, by its certificate, or with an exchange
-/// of AUTH packets. The client can repeat such an exchange while it is connected.
+/// Authenticates a client: by user name and password, by its certificate, or with an exchange of
+/// AUTH packets. The client can repeat the AUTH exchange while it is connected.
 ///
 /// Owner: the connection's loop. Responses from authentication sources are handled there too.
 final class Login {
   private static final long RETRY_MILLIS_MAX = 1_000;
 
-  /// The largest AUTH data that is retried, because no memory budget covers it during the wait.
+  /// The maximum size of AUTH data for which a step is retried. No memory budget covers the data
+  /// while it waits for the retry.
   private static final int RETRIED_BYTES_MAX = 1_024;
 
   private final Authentication authentication;
@@ -44,15 +45,16 @@ final class Login {
     this.connection = connection;
   }
 
-  /// Starts the login. It ends with a call to [Admission#onLoggedIn] or [Admission#refuseLogin].
+  /// Starts the login, which ends with a call to [Admission#onLoggedIn] or [Admission#refuseLogin].
   ///
-  /// @param certificateName the user name from the client's certificate; null: the certificate does
-  ///   not supply the user name
+  /// @param certificateName the user name from the client's certificate, or null if the certificate
+  ///   does not supply the user name
   void begin(Client unverified, Packet.Connect connect, @Nullable String certificateName) {
     givenName = connect.username();
     method = connect.properties().string(Property.AUTHENTICATION_METHOD);
     if (method != null) {
-      if (authentication.isOpening(unverified.listener())) { // it may be about to get this method
+      // the listener may be about to get this authentication method
+      if (authentication.isOpening(unverified.listener())) {
         admission().refuseLogin(Answer.LISTENER_OPENING);
         return;
       }
@@ -125,8 +127,9 @@ final class Login {
     }
   }
 
-  /// Whether the login deadline leaves time to retry while authentication is at capacity. A refused
-  /// client would reconnect, which costs another handshake.
+  /// Whether the login deadline leaves time for a retry when authentication is at capacity.
+  /// Retrying is better than refusing, because the client would reconnect, which costs another
+  /// handshake.
   private boolean mayWait() {
     loop.updateTime();
     return connection.life().isOpening()
@@ -201,7 +204,7 @@ final class Login {
     return exchange != null && !thinking;
   }
 
-  /// Continues an exchange. After CONNACK, this can also start a new one.
+  /// Continues an AUTH exchange. After CONNACK, the packet can also start a new exchange.
   void onAuth(Packet.Auth auth, Client client) throws MalformedPacket {
     checkMethod(auth); // [MQTT-4.12.0-7]
     if (thinking) {

@@ -16,7 +16,7 @@ public final class LoopConnections {
   private final AtomicInteger ofNode;
   private final Set<Connection> connections = new HashSet<>();
 
-  /// @param nodeCount counts the connections of all loops
+  /// @param nodeCount the counter for the connections of all loops
   LoopConnections(Loop loop, AtomicInteger nodeCount) {
     this.loop = loop;
     this.ofNode = nodeCount;
@@ -37,7 +37,7 @@ public final class LoopConnections {
     }
   }
 
-  /// The number of connections of all loops. Any thread.
+  /// Returns the total number of connections on all loops. May be called from any thread.
   public int countOfNode() {
     return ofNode.get();
   }
@@ -48,7 +48,7 @@ public final class LoopConnections {
     List.copyOf(connections).forEach(action);
   }
 
-  /// Runs an action for each connection, on the loop. Any thread.
+  /// Runs an action on the loop for each connection. May be called from any thread.
   public void submitForEach(Consumer<Connection> action) {
     loop.eventLoop().execute(() -> forEach(action));
   }

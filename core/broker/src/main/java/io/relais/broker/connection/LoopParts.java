@@ -76,7 +76,7 @@ public record LoopParts(
         new SessionRecheck.Queues(loops, loop::nowMillis));
   }
 
-  /// The share of one loop in a limit of the node, rounded up.
+  /// Returns one loop's share of a node-wide limit, rounded up.
   private static int share(int nodeLimit, int parts) {
     return (nodeLimit + parts - 1) / parts;
   }

@@ -23,35 +23,38 @@ import org.jspecify.annotations.Nullable;
 /// Splits the bytes from a client into packets, and passes them to its [Connection].
 ///
 /// Each read goes into an array that all connections of the loop share, and the packets are handled
-/// there. Only what cannot be handled yet is copied into [UnfinishedInput]: an incomplete packet,
-/// or everything that arrives while reading is paused.
+/// there. Only input that cannot be handled yet is copied into [UnfinishedInput]: an incomplete
+/// packet, or everything that arrives while reading is paused.
 ///
-/// A client may send its last packets and close the connection without waiting for answers. So the
-/// connection ends only after these packets have been handled.
+/// A client may send its last packets and close the connection without waiting for responses, so
+/// the connection ends only after these packets have been handled.
 ///
-/// Owner: the connection's loop. Limits: the packet size of the listener, and [#CONNECT_BYTES_MAX]
-/// before CONNACK.
+/// Owner: the connection's loop. Limits: the listener's maximum packet size, and
+/// [#CONNECT_BYTES_MAX] before CONNACK.
 final class PacketReader {
-  /// Enough for a will and a token of maximum size, or for a client ID and a will.
+  /// The maximum packet size before CONNACK. It is enough for a will and a token of maximum size,
+  /// or for a client ID and a will.
   private static final int CONNECT_BYTES_MAX = 128 * 1024;
 
   /// How long to wait for the topic or client ID of a packet that is too large. Some libraries send
   /// the fixed header separately.
   private static final long NAME_WAIT_MILLIS = 250;
 
-  /// The state of that wait. It happens at most once, because the connection then ends.
+  /// The state of the wait for an oversized packet's topic or client ID. The wait happens at most
+  /// once, because the connection then ends.
   private enum NameWait {
     NONE,
     RUNNING,
     OVER
   }
 
-  /// What the client can still send.
+  /// Whether more input can arrive from the client.
   private enum Source {
     OPEN,
-    /// Nothing: the client has closed its side, or another connection takes over its session.
+    /// No more input is read: the client has closed its side, or another connection is taking over
+    /// its session.
     ENDED,
-    /// Nothing, and it cannot receive anything either: the channel is closed.
+    /// The channel is closed, so the client can neither send nor receive.
     CUT_OFF
   }
 
@@ -61,10 +64,10 @@ final class PacketReader {
   private final Lifecycle life;
   private final Channel channel;
   private final UnfinishedInput unfinished;
-  private @Nullable Throttle throttle; // null: the client may send as fast as it likes
+  private @Nullable Throttle throttle; // null if the client has no rate limit
   private Source source = Source.OPEN;
   private NameWait nameWait = NameWait.NONE;
-  private int pauses; // bits of PauseReason
+  private int pauses; // a bit set of PauseReason values
   private int packetBytesMax;
   private boolean handling; // packets are being handled further up the call stack
   private boolean stopped; // socket reads are disabled
@@ -88,7 +91,7 @@ final class PacketReader {
 
   // ---- reading packets
 
-  /// Handles the packets that arrived. While reading is paused, it only keeps them.
+  /// Handles the packets that have arrived. While reading is paused, it only buffers them.
   void read(ByteBuf in) {
     int n = in.readableBytes();
     connection.deadlines().onInput(n);
@@ -128,7 +131,8 @@ final class PacketReader {
     }
   }
 
-  /// The only place that reports a [MalformedPacket].
+  /// Handles the complete packets in the array. This is the only place that reports a
+  /// [MalformedPacket].
   ///
   /// @return the position of the first packet that was not handled
   private int handlePackets(byte[] array, int end) {
@@ -174,8 +178,8 @@ final class PacketReader {
     return at;
   }
 
-  /// Handles a SUBSCRIBE together with those that follow it, because each request may have to wait
-  /// for the store. Many clients send one packet for each filter.
+  /// Combines consecutive SUBSCRIBE packets into one request, because each request may have to wait
+  /// for the store. Many clients send one packet per filter.
   ///
   /// @return the position of the first packet that was not handled
   private int handleSubscribes(byte[] array, int first, int firstLength, int end)
@@ -191,7 +195,8 @@ final class PacketReader {
     return at;
   }
 
-  /// @return 0 unless a complete SUBSCRIBE is at this position, and can join the request
+  /// Returns the length of the packet at this position if it is a complete SUBSCRIBE that can join
+  /// the request, and 0 otherwise.
   private int joiningLength(SubscribeRequest request, byte[] array, int at, int end) {
     if (at == end || !isSubscribe(array[at])) {
       return 0;
@@ -215,8 +220,8 @@ final class PacketReader {
     return (header >> 4 & 15) == PacketType.SUBSCRIBE.number();
   }
 
-  /// Refuses a packet by its header, without receiving the rest. Waits briefly for the topic or
-  /// client ID, so that the operator can see what was refused.
+  /// Refuses an oversized packet based on its header, without receiving the rest. Waits briefly for
+  /// the topic or client ID, so that the operator can see what was refused.
   private void onTooLarge(byte[] array, int at, int end, int length) throws MalformedPacket {
     boolean mayWait = nameWait != NameWait.OVER && end - at < CONNECT_BYTES_MAX;
     if (!mayWait || !lacksName(array, at, end)) {
@@ -253,15 +258,17 @@ final class PacketReader {
 
   // ---- memory
 
-  /// Counts other memory that the connection uses while its client is not logged in.
+  /// Charges additional memory that the connection uses while its client is not logged in.
   ///
-  /// @return false if there is not enough memory. Then the connection ends
+  /// @return false if there is not enough memory, in which case the connection ends
   boolean holdBesides(int bytes) {
     return unfinished.holdBesides(bytes);
   }
 
-  /// @return false if there is not enough memory for the packets that the client has already sent.
-  ///   Then the connection ends
+  /// Applies the limits for a connected client.
+  ///
+  /// @return false if there is not enough memory for the packets that the client has already sent,
+  ///   in which case the connection ends
   boolean onOpen(int packetBytesMaxOfListener) {
     packetBytesMax = packetBytesMaxOfListener;
     return unfinished.onOpen();
@@ -277,7 +284,7 @@ final class PacketReader {
     return (pauses & reason.bit) != 0;
   }
 
-  /// Whether reading is paused only because the client does not read.
+  /// Whether reading is paused only because the client is not reading its output.
   boolean isPausedByClient() {
     return pauses == PauseReason.OUTPUT.bit;
   }
@@ -299,7 +306,8 @@ final class PacketReader {
     }
   }
 
-  /// Continues if there is no other reason to pause. First handles what arrived during the pause.
+  /// Clears one reason for pausing. If no other reason remains, handles the input that arrived
+  /// during the pause and resumes reading.
   void resume(PauseReason reason) {
     assert loop.inEventLoop();
     if (!isPausedFor(reason)) {
@@ -325,7 +333,7 @@ final class PacketReader {
 
   // ---- rate limits
 
-  /// @param newThrottle null: no limits
+  /// @param newThrottle the client's rate limits, or null for no limits
   void limitBy(@Nullable Throttle newThrottle) {
     if (throttle != null) {
       throttle.release(loop.nowMillis());
@@ -333,7 +341,7 @@ final class PacketReader {
     throttle = newThrottle;
   }
 
-  /// Counts one more filter in a SUBSCRIBE, and says whether the limits allow it.
+  /// Counts one more filter in a SUBSCRIBE, and returns whether the rate limits allow it.
   boolean maySubscribe() {
     return throttle == null || throttle.maySubscribe(loop.nowMillis());
   }
@@ -359,7 +367,7 @@ final class PacketReader {
 
   private void checkRateLimits() {
     if (!isPausedFor(PauseReason.RATE)) {
-      return; // the connection is over
+      return; // the connection has ended
     }
     loop.updateTime();
     long more = throttle == null ? 0 : throttle.moreMillis(loop.nowMillis());
@@ -372,13 +380,13 @@ final class PacketReader {
 
   // ---- ending
 
-  /// Reads nothing more, because the client has stopped sending, or because another connection
-  /// takes over its session. Everything that has arrived is still handled.
+  /// Stops reading, because the client has stopped sending or another connection is taking over its
+  /// session. Input that has already arrived is still handled.
   void endInput() {
     end(Source.ENDED);
   }
 
-  /// The channel has closed, but some packets are not handled yet.
+  /// Called when the channel has closed while some packets are still unhandled.
   void onCutOff() {
     end(Source.CUT_OFF);
   }
@@ -404,12 +412,12 @@ final class PacketReader {
     return source == Source.CUT_OFF;
   }
 
-  /// Whether this is called while packets are being handled.
+  /// Whether packets are being handled further up the call stack.
   boolean isHandling() {
     return handling;
   }
 
-  /// Whether packets are waiting to be handled, here or in a `WriteWait`.
+  /// Whether packets are waiting to be handled, in this reader or in a `WriteWait`.
   boolean hasInputLeft() {
     if (unfinished.length() == 0) {
       return life.isOpen() && isPausedFor(PauseReason.WRITE);
@@ -417,7 +425,7 @@ final class PacketReader {
     return life.isOpening() || life.isOpen() && pauses != 0;
   }
 
-  /// From now on, ignores everything that the client sends.
+  /// Ignores all further input from the client.
   void discard() {
     if (!handling) {
       unfinished.end(false);

@@ -26,7 +26,7 @@ final class Replies {
   private final ConnectionTrace trace;
   private ProtocolVersion version = ProtocolVersion.MQTT_3_1_1;
   private int packetBytesMax = Integer.MAX_VALUE;
-  private boolean explains = true; // the client's Request Problem Information
+  private boolean explains = true; // the client's Request Problem Information flag
   private boolean closed;
 
   Replies(Outbox outbox, ConnectionTrace trace) {
@@ -70,8 +70,8 @@ final class Replies {
 
   /// Refuses a client with a CONNACK.
   ///
-  /// @param detail null: no explanation
-  /// @return false if this MQTT version has no CONNACK for the reason
+  /// @param detail the explanation, or null for none
+  /// @return false if this MQTT version has no CONNACK code for the reason
   boolean refuse(ReasonCode reason, @Nullable String detail, Properties.Builder properties) {
     if (!version.isV5()) {
       if (detail != null) {
@@ -103,7 +103,7 @@ final class Replies {
 
   // ---- all packets
 
-  /// Sends a packet that the timeline always records.
+  /// Sends a packet and always records it in the timeline.
   ///
   /// @return false if the packet is larger than the client accepts
   boolean answer(Packet packet) {
@@ -119,7 +119,9 @@ final class Replies {
     var unused = sent(packet);
   }
 
-  /// @return the packet that was sent, perhaps a shorter one; null if none was sent
+  /// Sends a packet, without its reason string and user properties if necessary.
+  ///
+  /// @return the packet as it was sent, or null if nothing was sent
   private @Nullable Packet sent(Packet packet) {
     if (closed) {
       return null;
@@ -151,7 +153,8 @@ final class Replies {
     return PacketEncoder.size(packet, version) > packetBytesMax;
   }
 
-  /// The same packet without reason string and user properties. [MQTT-3.2.2-19] [MQTT-3.2.2-20]
+  /// Returns the packet without its reason string and user properties. [MQTT-3.2.2-19]
+  /// [MQTT-3.2.2-20]
   private static Packet withoutExplanation(Packet packet) {
     return switch (packet) {
       case Packet.Connack p ->

@@ -19,13 +19,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Claims the session of a client for its connection, and releases it at the end. If an older
-/// connection has the session, that one must release it first, on this node or on another.
+/// Claims a client's session for its connection, and releases the session when the connection ends.
+/// If an older connection on this or another node holds the session, the older connection must
+/// release it first.
 ///
 /// Owner: the connection's loop.
 final class SessionClaim {
   private enum Stage {
-    /// The connection has not asked for a session yet.
+    /// The connection has not requested a session yet.
     NEW,
     /// Waiting for the older connection to end, for the store, or for policies.
     TAKING,
@@ -44,7 +45,7 @@ final class SessionClaim {
   private @Nullable Runnable afterReview;
   private Stage stage = Stage.NEW;
   private Command.Parting parting = Command.Parting.LOST;
-  private List<Runnable> waiting = List.of(); // for the end of the session
+  private List<Runnable> waiting = List.of(); // callbacks to run when the session has ended
 
   SessionClaim(Loop loop, SessionRegistry sessionRegistry, Store store, RemoteNodes remote) {
     this.sessionRegistry = sessionRegistry;
@@ -53,7 +54,8 @@ final class SessionClaim {
     this.loop = loop;
   }
 
-  /// Null until the connection asks for a session. While it [#isTaking], the session is not open.
+  /// Returns the session, or null if the connection has not requested one yet. The session is not
+  /// open while [#isTaking] is true.
   @Nullable Session session() {
     return session;
   }
@@ -119,7 +121,8 @@ final class SessionClaim {
             outcome -> onAnswer(outcome, newSession, connectHandler));
   }
 
-  /// A resumed session opens only after the policies have seen its subscriptions.
+  /// Handles the store's response to the claim. A resumed session opens only after the policies
+  /// have checked its subscriptions.
   private void onAnswer(Outcome outcome, Session newSession, ConnectHandler connectHandler) {
     if (stage == Stage.TAKING
         && outcome instanceof Outcome.Claimed claimed
@@ -209,7 +212,7 @@ final class SessionClaim {
 
   /// Releases the session, because the connection has ended.
   ///
-  /// @param newExpirySeconds the new expiry of the session; -1: unchanged
+  /// @param newExpirySeconds the new session expiry, or -1 to leave it unchanged
   void end(Command.Parting newParting, long newExpirySeconds) {
     parting = newParting;
     if (stage == Stage.TAKING) {

@@ -6,16 +6,17 @@ import io.relais.broker.loop.BufferPool;
 import io.relais.broker.loop.HugePackets;
 import io.relais.broker.loop.LoopBudgets;
 
-/// Bytes from a client that cannot be handled yet: the beginning of a packet, or everything that
-/// arrives while reading is paused. The array grows with the received bytes. So a client cannot use
-/// memory just by announcing a large packet.
+/// Buffers bytes from a client that cannot be handled yet: the beginning of a packet, or everything
+/// that arrives while reading is paused. The array grows only as bytes arrive, so a client cannot
+/// use memory just by announcing a large packet.
 ///
-/// Owner: the connection's loop. Limits: [HeldMemory] limits all connections together. The first
-/// [#FREE_BYTES] of each connection do not count.
+/// Owner: the connection's loop. Limits: [HeldMemory] limits the total for all connections. A
+/// connection that holds at most [#FREE_BYTES] is not charged.
 final class UnfinishedInput implements HeldMemory.Holder {
   private static final byte[] NONE = {};
   private static final int SPARE_BYTES = 256;
-  private static final int BEHIND_BYTES = 64 * 1024; // a read may go this far past the packet
+  // a read may extend this far past the end of the packet
+  private static final int BEHIND_BYTES = 64 * 1024;
   static final int FREE_BYTES = 1024;
 
   private final BufferPool buffers;
@@ -24,7 +25,8 @@ final class UnfinishedInput implements HeldMemory.Holder {
   private HeldMemory memory;
   private byte[] array = NONE; // borrowed from the loop
   private int length;
-  private int needs; // the size of the first packet; 0: unknown, or the packet is complete
+  // the size of the first packet, or 0 if the size is unknown or the packet is complete
+  private int needs;
   private int besides; // bytes that the connection holds elsewhere
   private boolean holds;
 
@@ -43,7 +45,7 @@ final class UnfinishedInput implements HeldMemory.Holder {
     return length;
   }
 
-  /// @param bytes the size of the first packet; 0: unknown
+  /// @param bytes the size of the first packet, or 0 if it is unknown
   void needs(int bytes) {
     needs = bytes;
   }
@@ -53,11 +55,12 @@ final class UnfinishedInput implements HeldMemory.Holder {
     return bytes >= needs;
   }
 
-  /// Adds received bytes. It reserves room for the whole packet when a quarter of it has arrived.
+  /// Appends received bytes. Once a quarter of a packet has arrived, this reserves room for the
+  /// whole packet.
   ///
-  /// @return false if there is not enough memory. Then the connection ends
+  /// @return false if there is not enough memory, in which case the connection ends
   boolean append(ByteBuf in, int n) {
-    // For each part of the packet, because the heap can fill up during a slow upload.
+    // Check again for each part of the packet, because the heap can fill up during a slow upload.
     if (needs > HugePackets.BYTES_MIN && !connection.admitHugePacket(needs, array.length, 1)) {
       return false;
     }
@@ -78,9 +81,9 @@ final class UnfinishedInput implements HeldMemory.Holder {
     return true;
   }
 
-  /// Keeps the rest of the input. It may already be in [#array()].
+  /// Buffers the unhandled input from `start` to `end`, which may already be in [#array()].
   ///
-  /// @return false if there is not enough memory. Then the connection ends
+  /// @return false if there is not enough memory, in which case the connection ends
   boolean keep(byte[] from, int start, int end) {
     int rest = end - start;
     if (rest == 0) {
@@ -88,7 +91,7 @@ final class UnfinishedInput implements HeldMemory.Holder {
       return true;
     }
     if (from == array) {
-      // A large packet that is still arriving stays where it is; a small rest moves to a small
+      // A large packet that is still arriving stays in place. A small remainder moves to a small
       // array.
       if (start > 0) {
         byte[] moved = buffers.borrow(rest);
@@ -140,18 +143,18 @@ final class UnfinishedInput implements HeldMemory.Holder {
     }
   }
 
-  /// Counts other memory that the connection uses while its client is not logged in.
+  /// Charges additional memory that the connection uses while its client is not logged in.
   ///
-  /// @return false if there is not enough memory. Then the connection ends
+  /// @return false if there is not enough memory, in which case the connection ends
   boolean holdBesides(int bytes) {
     besides = bytes;
     return hold(array.length);
   }
 
-  /// The client is connected. From now on, its input is charged to the budget for connected
-  /// clients, and the memory from [#holdBesides] no longer counts.
+  /// Called when the client is connected. From now on, its input is charged to the budget for
+  /// connected clients, and the memory from [#holdBesides] no longer counts.
   ///
-  /// @return false if there is not enough memory. Then the connection ends
+  /// @return false if there is not enough memory, in which case the connection ends
   boolean onOpen() {
     release();
     memory = budgets.unfinished();
@@ -183,9 +186,10 @@ final class UnfinishedInput implements HeldMemory.Holder {
     needs = 0;
   }
 
-  /// Releases everything.
+  /// Releases all memory.
   ///
-  /// @param isRead whether a caller is still reading the array, which then must not be reused
+  /// @param isRead whether a caller is still reading the array, in which case the array must not be
+  ///   reused
   void end(boolean isRead) {
     besides = 0;
     if (isRead) {

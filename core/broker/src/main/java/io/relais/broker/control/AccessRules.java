@@ -31,8 +31,8 @@ public final class AccessRules {
   private Rules written;
   private Rules inForce;
 
-  /// @param configured null: the configuration contains no rules
-  /// @param origin where the configuration contains them
+  /// @param configured the rules from the configuration, or null if it contains none
+  /// @param origin where in the configuration the rules are set
   private AccessRules(
       Administration broker,
       @Nullable Rules configured,
@@ -45,12 +45,13 @@ public final class AccessRules {
     this.inForce = restricted(written);
   }
 
-  /// Applies the rules. Call it before a listener opens.
+  /// Applies the rules. Must be called before a listener opens.
   ///
-  /// @param configured the rules of the configuration
-  /// @param origin where the configuration contains rules; null: nowhere, so the API may set them
+  /// @param configured the rules from the configuration
+  /// @param origin where in the configuration the rules are set, or null if it sets none, in which
+  ///   case the API may set them
   /// @param restriction can make the rules stricter for the clients of this node. The API still
-  ///   lists and stores them as they were written
+  ///   lists and stores the rules as they were written
   public static AccessRules begin(
       Administration broker,
       Rules configured,
@@ -115,14 +116,15 @@ public final class AccessRules {
     return written.rules().stream().map(AccessRules::toApi).toList();
   }
 
-  /// @throws Failure with the field that is wrong, or the place where the configuration contains
-  ///   rules
+  /// @throws ApiException if a rule is invalid, or if the rules are set in the configuration. The
+  ///   error names the invalid field, or where the rules are set
   public synchronized void set(List<Rule> newRules) {
     BrokerAnswers.found(broker.submit(setting(newRules)));
     apply(new Rules(parse(newRules)));
   }
 
-  /// Checks rules for a caller that submits the command, and then calls [#refresh].
+  /// Validates the rules and returns the command that stores them. The caller must submit the
+  /// command and then call [#refresh].
   public synchronized Command setting(List<Rule> newRules) {
     if (origin != null) {
       throw ApiException.conflict("%s is set in %s; change the rules there".formatted(KEY, origin));
@@ -130,12 +132,13 @@ public final class AccessRules {
     return storing(newRules);
   }
 
-  /// Whether the configuration has the rules, so that those in the store do not count.
+  /// Whether the rules come from the configuration, in which case the stored rules are ignored.
   public synchronized boolean areConfigured() {
     return origin != null;
   }
 
-  /// Stores the rules of the configuration, so that they stay in force when they are deleted there.
+  /// Copies the configured rules to the store, so that they stay in force after they are removed
+  /// from the configuration.
   public synchronized List<Rule> copyToStore() {
     if (origin == null || inForce.rules().isEmpty()) {
       throw ApiException.conflict("The configuration of this node has no rules to copy");
@@ -165,12 +168,13 @@ public final class AccessRules {
     return new Command.PutDocument(SETTINGS, KEY, false, Json.MAPPER.writeValueAsString(all));
   }
 
-  /// @throws Failure with the field that is wrong
+  /// @throws ApiException if a rule is invalid. The error names the field
   public static List<io.relais.broker.access.Rule> parse(List<Rule> apiRules) {
     return parse(apiRules, true);
   }
 
-  /// @param areNew false: they are stored, and the version before may have allowed more filters
+  /// @param areNew false for rules from the store. Their filters are not validated, because the
+  ///   previous version may have allowed more filters
   private static List<io.relais.broker.access.Rule> parse(List<Rule> apiRules, boolean areNew) {
     var check = new FieldCheck();
     check.require(

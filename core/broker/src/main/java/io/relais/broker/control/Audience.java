@@ -9,11 +9,11 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Who would get a message.
+/// The subscribers that would receive a message.
 ///
-/// @param sessions the first of them
-/// @param groups the filters of shared groups
-/// @param missing nodes that did not answer; null: none
+/// @param sessions the first of the matching sessions; `sessionCount` is the total
+/// @param groups the filters of the matching shared groups
+/// @param missing the nodes that did not respond, or null if all responded
 public record Audience(
     List<Subscriber> sessions,
     int sessionCount,
@@ -22,12 +22,13 @@ public record Audience(
   /// A subscription that matches.
   public record Match(String filter, int qos, boolean noLocal) {}
 
-  /// @param heldBack whether a rule does not allow the client to receive the topic
-  /// @param stalled whether stuck messages fill its window
+  /// @param heldBack whether a rule prevents the client from receiving the topic
+  /// @param stalled whether the client's in-flight window is full of stuck messages
   public record Subscriber(
       String clientId, List<Match> matches, boolean connected, boolean heldBack, boolean stalled) {}
 
-  /// @param withStored which sessions that are not connected to this node count
+  /// @param withStored selects which stored sessions to include among those that are not connected
+  ///   to this node
   public static Audience onThisNode(
       Administration broker, String topic, Predicate<String> withStored) {
     Recipients found = BrokerAnswers.await(broker.subscriptions().recipients(topic, withStored));
@@ -56,7 +57,7 @@ public record Audience(
         null);
   }
 
-  /// Each group counts as one.
+  /// Returns the number of recipients. Each shared group counts as one.
   public int count() {
     return sessionCount + groups.size();
   }

@@ -6,16 +6,16 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// Interprets the times of a stored ban. An end that an operator has entered is calendar time, so
-/// the ban ends when the system clock shows that time. A ban for flapping lasts for a duration, so
-/// its end is log time. The time of creation is always log time.
+/// Interprets the times of a stored ban. An end time that an operator has entered is calendar time,
+/// so the ban ends when the system clock shows that time. A ban for flapping lasts for a duration,
+/// so its end time is log time. The creation time is always log time.
 record BanTimes(CalendarTime calendar) {
   static final String BY_FLAPPING = "flapping";
   static final String FLAPPING_REASON = "connected too often (limits.flapping)";
 
   private static final long KEPT_AFTER_END_MILLIS = Duration.ofDays(1).toMillis();
 
-  /// When the ban ends, in log time; `Long.MAX_VALUE`: never.
+  /// Returns the log time at which the ban ends, or `Long.MAX_VALUE` if it never ends.
   long endMillis(Ban stored) {
     Instant until = stored.until();
     if (until == null) {
@@ -24,7 +24,7 @@ record BanTimes(CalendarTime calendar) {
     return isForFlapping(stored) ? until.toEpochMilli() : calendar.toLogTimeMillis(until);
   }
 
-  /// The ban as users see it.
+  /// Returns the ban with its times converted to calendar time, as users see them.
   Ban inCalendarTime(Ban stored) {
     return new Ban(
         stored.id(),
@@ -40,14 +40,14 @@ record BanTimes(CalendarTime calendar) {
     return logTime == null ? null : calendar.toInstant(logTime.toEpochMilli());
   }
 
-  /// An account can be named `flapping` too, so the reason counts as well.
+  /// Checks the reason as well as the author, because an account can also be named `flapping`.
   private static boolean isForFlapping(Ban stored) {
     return BY_FLAPPING.equals(stored.by()) && FLAPPING_REASON.equals(stored.reason());
   }
 
-  /// When the ban may be deleted, in log time. The clock of this node may be ahead, so a ban with
-  /// an entered end is kept for another day. It applies again if the clock is set back in that
-  /// time.
+  /// Returns the log time from which the ban may be deleted. This node's clock may be ahead, so a
+  /// ban whose end time an operator entered is kept for an extra day. The ban applies again if the
+  /// clock is set back during that day.
   long keptUntilMillis(Ban stored, long nowMillis) {
     long endMillis = endMillis(stored);
     return stored.until() == null || isForFlapping(stored)

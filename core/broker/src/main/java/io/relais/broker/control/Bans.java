@@ -23,11 +23,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The bans. They are stored as documents, and the broker has a list of them. A thread bans clients
-/// that reconnect too often, and removes expired bans. [BanTimes] says when a ban ends.
+/// Manages the bans, which are stored as documents and passed to the broker as a list. A background
+/// thread bans clients that reconnect too often, and removes expired bans. [BanTimes] determines
+/// when a ban ends.
 ///
-/// Owner: its lock. Limits: [#BANS_MAX] bans. Up to [#COMPARED_MAX] of them can be ranges and
-/// patterns, because each new client is compared with all of these.
+/// Owner: its lock. Limits: [#BANS_MAX] bans. Up to [#COMPARED_MAX] of them can be ranges or
+/// patterns, because each new client is compared with every range and pattern.
 public final class Bans implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Bans.class);
   static final int BANS_MAX = 100_000;
@@ -36,7 +37,7 @@ public final class Bans implements AutoCloseable {
   private static final int REMOVED_AT_ONCE = 10_000;
   private static final long SWEEP_SECONDS = 60;
 
-  /// There is only one ban for each of these.
+  /// The key of a ban. There is at most one ban for each kind and value.
   private record Name(io.relais.broker.access.Ban.Kind kind, String value) {
     static Name of(io.relais.broker.access.Ban ban) {
       return new Name(ban.kind(), ban.value());
@@ -50,7 +51,7 @@ public final class Bans implements AutoCloseable {
     }
   }
 
-  /// A client that has connected too often.
+  /// A client that has connected too often, and how long to ban it.
   private record Found(String clientId, Duration time) {}
 
   private final Administration broker;
@@ -62,7 +63,7 @@ public final class Bans implements AutoCloseable {
   private final TimeIds ids;
   private final BanTimes times;
 
-  /// Applies the stored bans. Call it before a listener opens.
+  /// Applies the stored bans. Must be called before a listener opens.
   public Bans(Administration broker) {
     this.broker = broker;
     this.shelf = new DocumentCollection<>(broker, "bans", Ban.class);
@@ -107,7 +108,7 @@ public final class Bans implements AutoCloseable {
     }
   }
 
-  /// Calculates again when each ban ends, after a step of the system clock.
+  /// Recalculates when each ban ends, after the system clock has jumped.
   public synchronized void onClockStep() {
     long now = broker.store().logTimeMillis();
     List<io.relais.broker.access.Ban> resumed = new ArrayList<>();
@@ -162,7 +163,7 @@ public final class Bans implements AutoCloseable {
     return shelf.ids();
   }
 
-  /// @return null if it does not exist or has expired
+  /// Returns the ban, or null if it does not exist or has expired.
   public @Nullable Ban get(String id) {
     Ban ban = shelf.get(id);
     return ban == null || times.endMillis(ban) <= broker.store().logTimeMillis()
@@ -170,7 +171,7 @@ public final class Bans implements AutoCloseable {
         : times.inCalendarTime(ban);
   }
 
-  /// @param given kind, value, reason and end
+  /// @param given supplies the kind, value, reason and end time of the ban
   /// @return the new ban
   public synchronized Ban add(Ban given, String by) {
     long now = broker.store().logTimeMillis();
@@ -264,7 +265,7 @@ public final class Bans implements AutoCloseable {
         }
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // the node ends
+      Thread.currentThread().interrupt(); // the node is stopping
     }
   }
 

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// Waits for answers of the broker. Only for virtual threads.
+/// Waits for responses from the broker. Must be called only on virtual threads.
 public final class BrokerAnswers {
   private static final long WAIT_SECONDS = 30;
 
@@ -40,7 +40,9 @@ public final class BrokerAnswers {
     }
   }
 
-  /// @return whether the object of the command existed
+  /// Waits for the outcome of a command.
+  ///
+  /// @return whether the command's target existed
   public static boolean found(CompletableFuture<Outcome> response) {
     return switch (await(response)) {
       case Outcome.Found(boolean found) -> found;

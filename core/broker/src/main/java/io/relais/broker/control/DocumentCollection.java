@@ -60,7 +60,7 @@ public final class DocumentCollection<T> {
     return afterRead.apply(Json.MAPPER.readValue(text, type));
   }
 
-  /// A copy, sorted by ID.
+  /// Returns a copy of all documents, sorted by ID.
   public SortedMap<String, T> all() {
     SortedMap<String, T> all = new TreeMap<>();
     texts().forEach((id, text) -> all.put(id, read(text)));
@@ -79,7 +79,7 @@ public final class DocumentCollection<T> {
     return texts().navigableKeySet();
   }
 
-  /// @return false if it already exists. Then nothing changes
+  /// @return false if the document already exists, in which case nothing changes
   public boolean create(String id, T content) {
     return !BrokerAnswers.found(
         store.submit(new Command.PutDocument(collection, id, true, write(content))));
@@ -90,12 +90,12 @@ public final class DocumentCollection<T> {
         store.submit(new Command.PutDocument(collection, id, false, write(content))));
   }
 
-  /// Does not wait, and does not report failures.
+  /// Stores a document without waiting. Failures are not reported.
   public void putLater(String id, T content) {
     var unused = store.submit(new Command.PutDocument(collection, id, false, write(content)));
   }
 
-  /// Does not wait, and does not report failures.
+  /// Deletes a document without waiting. Failures are not reported.
   public void dropLater(String id) {
     var unused = store.submit(new Command.DropDocument(collection, id));
   }
@@ -116,14 +116,14 @@ public final class DocumentCollection<T> {
     outcomes.forEach(BrokerAnswers::found);
   }
 
-  /// Removes the oldest documents, by their IDs, if there are too many, or if they need more than
-  /// half of the collection's limit.
+  /// Removes the oldest documents, in ID order, if there are more than `keptMax` or they use more
+  /// than half of the collection's size limit.
   public void dropOldest(int keptMax) {
     dropAll(oldest(texts(), keptMax, store.collectionBytesMax() / 2));
   }
 
-  /// Returns the documents that must be removed to stay within the limits. Never includes the last
-  /// one.
+  /// Returns the IDs of the documents that must be removed to stay within the limits. Never
+  /// includes the newest document.
   static List<String> oldest(NavigableMap<String, String> jsonById, int keptMax, long bytesMax) {
     long bytes = 0;
     int count = 0;
@@ -141,21 +141,21 @@ public final class DocumentCollection<T> {
     return Json.MAPPER.writeValueAsString(beforeWrite.apply(content));
   }
 
-  /// @return whether it existed
+  /// @return whether the document existed
   public boolean drop(String id) {
     return BrokerAnswers.found(store.submit(new Command.DropDocument(collection, id)));
   }
 
-  /// A change that the caller submits, together with others.
+  /// Returns a command that the caller submits together with other commands.
   ///
-  /// @param content null: drops the document
+  /// @param content the new content, or null to delete the document
   public Command change(String id, @Nullable T content) {
     return content == null
         ? new Command.DropDocument(collection, id)
         : new Command.PutDocument(collection, id, false, write(content));
   }
 
-  /// The same for a document that must not exist yet.
+  /// Like [#change], but for a document that must not exist yet.
   public Command creation(String id, T content) {
     return new Command.PutDocument(collection, id, true, write(content));
   }

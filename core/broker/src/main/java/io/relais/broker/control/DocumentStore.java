@@ -8,32 +8,33 @@ import java.time.Instant;
 import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
 
-/// The documents that all nodes share, and the place of this node among them. Any thread may ask.
+/// Provides the documents that all nodes share, and this node's role in the cluster. May be called
+/// from any thread.
 public interface DocumentStore {
   /// The name of this node.
   String node();
 
-  /// Whether this node does the work that only one of a cluster may do.
+  /// Whether this node does the work that only one node in a cluster may do.
   boolean leads();
 
   /// Whether changes can be stored now.
   boolean hasQuorum();
 
-  /// Whether every node reads what this cluster format has brought.
+  /// Whether every node can read the data that this cluster format introduced.
   boolean hasFormat(int format);
 
-  /// The time on which all nodes agree. It never goes back.
+  /// Returns the log time, on which all nodes agree. It never runs backwards.
   long logTimeMillis();
 
   /// Converts a log time to the calendar time that users see.
   Instant toInstant(long logTimeMillis);
 
-  /// By ID.
+  /// Returns the documents of a collection as strings, keyed by ID.
   NavigableMap<String, String> texts(String collection);
 
   long collectionBytesMax();
 
-  /// @param change puts, replaces or drops a document
+  /// @param change a command that creates, replaces or deletes a document
   CompletableFuture<Outcome> submit(Command change);
 
   static DocumentStore of(Administration broker) {

@@ -114,7 +114,7 @@ public final class Explainer {
     return placed(assumed, username, steps);
   }
 
-  /// @return null if it cannot connect
+  /// Assigns the client to its tenant, if it has one. Returns null if the client cannot connect.
   private @Nullable Client placed(Client client, @Nullable String givenName, List<Step> steps) {
     Tenancy tenancy = broker.access().tenancy();
     String sentName = "".equals(givenName) ? null : givenName;
@@ -139,8 +139,8 @@ public final class Explainer {
     };
   }
 
-  /// A real login may add groups from a token or certificate. This client has neither, so the
-  /// explanation names the groups that were used.
+  /// Adds a step that lists the client's groups. A real login may add groups from a token or
+  /// certificate, and this client has neither, so the explanation shows which groups were used.
   private static Client withGroupsTold(Client client, List<Step> steps) {
     Set<String> groups = client.groups();
     if (!groups.isEmpty()) {
@@ -188,13 +188,13 @@ public final class Explainer {
     return new InetSocketAddress(literal, 0);
   }
 
-  /// The rules for a client. Rules from its login replace the general ones.
+  /// Returns the rules for a client. Rules from its login replace the general rules.
   private Rules rules(Client client) {
     Rules loginRules = client.grant().rules();
     return loginRules == null ? authorization.rules() : loginRules;
   }
 
-  /// @param noRuleReason the reason if no general rule applies
+  /// @param noRuleReason the reason to show if no general rule applies
   private static boolean isAllowed(
       Rules.Decision decision,
       boolean isFromLogin,
@@ -206,7 +206,7 @@ public final class Explainer {
     return decision.allowed();
   }
 
-  /// Asks the policies of the application and of plugins, as the broker would.
+  /// Queries the policies of the application and of plugins, as the broker would.
   private boolean policiesAllow(
       List<Step> steps, BiFunction<Policy, Consumer<Policy.Verdict>, Policy.Verdict> query) {
     for (NamedPolicy namedPolicy : broker.access().policies()) {
@@ -235,7 +235,7 @@ public final class Explainer {
     return client.grant().rules() != null;
   }
 
-  /// The reason for a decision without a rule.
+  /// Returns the explanation for a decision that no rule made.
   private static String unruled(Rules.Decision decision, Rules rules, String action) {
     return decision.allowed()
         ? "there are no rules%s, so everybody may %s"
@@ -243,7 +243,7 @@ public final class Explainer {
         : "no rule matches, so this is denied";
   }
 
-  /// The rule as JSON, like in the API.
+  /// Returns the rule as JSON, in the format of the API.
   private static String written(io.relais.api.Rule rule) {
     ObjectNode node = Json.MAPPER.valueToTree(rule);
     node.removeNulls();
@@ -267,7 +267,7 @@ public final class Explainer {
         : noRuleReason;
   }
 
-  /// @return null if a rule applies but cannot create a valid topic
+  /// Returns the topic after rewriting, or null if a rule matches but cannot produce a valid topic.
   private static @Nullable String rewritten(
       Rewrites.Outcome outcome, String before, List<Step> steps) {
     return switch (outcome) {
@@ -295,7 +295,7 @@ public final class Explainer {
     return publish(request, audience, unused -> List.of());
   }
 
-  /// @param extraSteps what else happens to a message on a topic
+  /// @param extraSteps returns steps that describe what else happens to a message on a topic
   public Explanation publish(
       ExplainPublish request,
       Function<String, Audience> audience,
@@ -376,7 +376,7 @@ public final class Explainer {
     return count + " " + noun + (count == 1 ? "" : "s");
   }
 
-  /// @return the outcome
+  /// Adds a step for each recipient, and returns the overall outcome.
   private static String deliver(
       Audience recipients, String topic, int qos, Client publisher, List<Step> steps) {
     if (recipients.count() == 0) {
@@ -463,7 +463,7 @@ public final class Explainer {
 
   // ---- SUBSCRIBE
 
-  /// @param extraSteps what else there is to say about an allowed filter
+  /// @param extraSteps returns additional steps for a filter that is allowed
   public Explanation subscribe(ExplainSubscribe request, Function<String, List<Step>> extraSteps) {
     var check = new FieldCheck();
     String text = check.present("filter", request.filter(), "");
@@ -615,7 +615,7 @@ public final class Explainer {
     return new Explanation(allowed ? "allowed" : "denied", steps);
   }
 
-  /// @param username null: it does not count
+  /// @param username the user name, or null if the client sends none or Relais ignores it
   private boolean isLetIn(
       Listener listener, @Nullable String username, boolean isLocal, List<Step> steps) {
     if (username == null) {

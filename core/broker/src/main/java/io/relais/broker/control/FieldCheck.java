@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the errors in the fields of a request, so that the answer can list all of them.
+/// Collects the errors in the fields of a request, so that the response can list all of them.
 public final class FieldCheck {
   public static final int NAME_BYTES_MAX = 1_024;
   public static final int PASSWORD_MIN = 8;
@@ -25,12 +25,12 @@ public final class FieldCheck {
     return this;
   }
 
-  /// @param problem null: the field is correct
+  /// @param problem the error message, or null if the field is valid
   public FieldCheck none(String field, @Nullable String problem) {
     return require(problem == null, field, String.valueOf(problem));
   }
 
-  /// Checks that a name exists, has no control characters and is not too long.
+  /// Checks that a name is present, has no control characters and is not too long.
   public String name(String field, @Nullable String value) {
     require(value != null && !value.isEmpty(), field, "is missing");
     String text = value == null ? "" : value;
@@ -88,7 +88,7 @@ public final class FieldCheck {
     return qos;
   }
 
-  /// The first error as a sentence, or null.
+  /// Returns the first error as a sentence, or null if there are no errors.
   public @Nullable String first() {
     return errors.isEmpty() ? null : errors.getFirst().field() + " " + errors.getFirst().message();
   }

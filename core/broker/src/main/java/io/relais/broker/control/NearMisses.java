@@ -16,9 +16,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the filters and topics on this node that would match without a typing mistake.
+/// Finds the filters and topics on this node that would match if it were not for a typo.
 ///
-/// Owner: any thread that may wait. Limits: [#TOLD_MAX] of them. It reads all filters.
+/// Owner: any thread that may block. Limits: at most [#REPORTED_MAX] results. A search reads all
+/// filters.
 public record NearMisses(Administration broker) {
   public static final int TOLD_MAX = 5;
 
@@ -38,7 +39,7 @@ public record NearMisses(Administration broker) {
 
   private static final Set<Mistake> ALL = Set.of(Mistake.values());
 
-  /// A sentence for each subscription that nearly matches.
+  /// Returns one sentence for each subscription that nearly matches the topic.
   public List<String> ofTopic(String topic) {
     String corrected = without(ALL, topic);
     Predicate<String> isNear =
@@ -69,7 +70,7 @@ public record NearMisses(Administration broker) {
         .orElse("a client");
   }
 
-  /// A sentence for each remembered message of a device that nearly matches.
+  /// Returns one sentence for each remembered device message whose topic nearly matches the filter.
   public List<String> ofFilter(String filter) {
     List<String> found = new ArrayList<>();
     for (DeviceFacts device : BrokerAnswers.await(broker.devices().remembered())) {
@@ -85,7 +86,8 @@ public record NearMisses(Administration broker) {
     return found;
   }
 
-  /// @return null if they match, or differ by more
+  /// Describes how the filter and the topic differ. Returns null if they match, or if they differ
+  /// by more than the known mistakes.
   static @Nullable String difference(String filter, String topic) {
     if (Topics.matches(filter, topic) || !matchWithout(ALL, filter, topic)) {
       return null;

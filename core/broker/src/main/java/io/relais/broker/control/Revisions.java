@@ -13,13 +13,14 @@ import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// The changes of the configuration through the API. Each revision contains all values that the API
-/// has set so far. So only the newest one matters, and a change writes only one document.
+/// The history of configuration changes made through the API. Each revision contains all values
+/// that the API has set so far, so only the newest revision is in effect, and a change writes only
+/// one document.
 ///
-/// Owner: the lock of [ConfigurationEndpoints]. Limits: the newest [#KEPT_MAX], each with up to
-/// [#VALUES_BYTES_MAX] of values.
+/// Owner: the lock of [ConfigurationEndpoints]. Limits: the newest [#KEPT_MAX] revisions, each with
+/// up to [#VALUES_BYTES_MAX] bytes of values.
 public final class Revisions {
-  /// The collection of the documents.
+  /// The name of the document collection that holds the revisions.
   public static final String COLLECTION = "configuration";
 
   public static final int KEPT_MAX = 200;
@@ -76,7 +77,8 @@ public final class Revisions {
     return values == null ? Map.of() : values;
   }
 
-  /// The changes to store in a revision. A thousand new tenants have ten times as many settings.
+  /// Truncates the list of changes that is stored in a revision. The list can be very long: a
+  /// thousand new tenants have ten thousand settings.
   public static List<ConfigurationChange> shortened(List<ConfigurationChange> changes) {
     if (changes.size() <= CHANGES_MAX) {
       return changes;
@@ -87,7 +89,7 @@ public final class Revisions {
     return first;
   }
 
-  /// @param alongside changes of documents that are stored if, and only if, the revision is
+  /// @param alongside document changes that are stored atomically with the revision
   /// @throws ApiException if another node has just added a revision with this number
   public void add(ConfigurationRevision revision, List<Command> alongside, DocumentStore store) {
     boolean isAdded;
@@ -105,7 +107,8 @@ public final class Revisions {
     trim();
   }
 
-  /// For a caller that submits it, and then calls [#trim].
+  /// Returns the command that stores a new revision. The caller must submit the command and then
+  /// call [#trim].
   public Command creation(ConfigurationRevision revision) {
     return shelf.creation(id(revision.number()), revision);
   }

@@ -28,10 +28,11 @@ public final class RewriteRules {
     this.origin = origin;
   }
 
-  /// Applies the rules. Call it before a listener opens.
+  /// Applies the rules. Must be called before a listener opens.
   ///
-  /// @param configured the rules of the configuration
-  /// @param origin where the configuration contains rules; null: nowhere, so the API may set them
+  /// @param configured the rules from the configuration
+  /// @param origin where in the configuration the rules are set, or null if it sets none, in which
+  ///   case the API may set them
   public static RewriteRules begin(
       Administration broker, Rewrites configured, @Nullable String origin) {
     var rewriting = new RewriteRules(broker, origin);
@@ -60,7 +61,8 @@ public final class RewriteRules {
     return text == null ? Rewrites.NONE : parseStored(text);
   }
 
-  /// The API stores only valid rules, but an imported export may have been edited.
+  /// Parses and validates the stored rules. The API stores only valid rules, but an export may have
+  /// been edited before it was imported.
   static Rewrites parseStored(String json) {
     try {
       return parse(Arrays.asList(Json.MAPPER.readValue(json, RewriteRule[].class)));
@@ -84,9 +86,9 @@ public final class RewriteRules {
         rule.destination());
   }
 
-  /// @return the rules before
-  /// @throws Failure with the field that is wrong, or the place where the configuration contains
-  ///   rules
+  /// @return the previous rules
+  /// @throws ApiException if a rule is invalid, or if the rules are set in the configuration. The
+  ///   error names the invalid field, or where the rules are set
   public synchronized List<RewriteRule> set(List<RewriteRule> newRules) {
     if (origin != null) {
       throw ApiException.conflict("%s is set in %s; change the rules there".formatted(KEY, origin));

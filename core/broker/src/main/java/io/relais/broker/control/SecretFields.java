@@ -3,22 +3,23 @@ package io.relais.broker.control;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Says where a document has secrets.
+/// Identifies the fields of a document that contain secrets.
 public interface SecretFields<T> {
-  /// An encrypted secret, with the ID of its key.
+  /// Matches an encrypted secret. Group 1 is the ID of its encryption key.
   Pattern ENCRYPTED = Pattern.compile("\\$aes-gcm\\$(\\p{XDigit}{16})\\$[\\w-]{38,}");
 
-  /// Whether a secret that was read is still encrypted, and so must not be used.
+  /// Whether a secret is still encrypted after it was read, and therefore must not be used.
   static boolean isMissing(@Nullable String secret) {
     return secret != null && ENCRYPTED.matcher(secret).matches();
   }
 
-  /// Gives what stands in the place of one secret.
+  /// Supplies the value that replaces a secret.
   interface Replacement {
-    /// @param name under which a person would enter it again; null: nobody has to
+    /// @param name the name under which a person would re-enter the secret, or null if it never has
+    ///   to be re-entered
     String of(@Nullable String name, String secret);
   }
 
-  /// @return a copy
+  /// Returns a copy of the document in which each secret is replaced.
   T replace(T document, Replacement replacement);
 }

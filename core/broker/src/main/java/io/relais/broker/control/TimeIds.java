@@ -3,8 +3,8 @@ package io.relais.broker.control;
 import io.relais.cluster.Store;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Creates IDs for documents, which sort by time. In a cluster, they end with the name of the node,
-/// because two nodes may create documents in the same microsecond.
+/// Creates document IDs that sort by time. In a cluster, each ID ends with the node name, because
+/// two nodes may create documents in the same microsecond.
 ///
 /// Owner: any thread.
 public final class TimeIds {
@@ -12,7 +12,8 @@ public final class TimeIds {
   private final String end;
   private final AtomicLong last = new AtomicLong();
 
-  /// @param format for the time in microseconds. All IDs must have the same length
+  /// @param format the format string for the time in microseconds. It must give all IDs the same
+  ///   length
   public TimeIds(String format, Store store) {
     this(format, store.isShared() ? "-" + store.node() : "");
   }

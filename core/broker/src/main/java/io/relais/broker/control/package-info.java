@@ -1,5 +1,5 @@
-/// What operators set while a node runs, and what is stored for that: access rules, rewrite rules,
-/// bans and revisions of the configuration. It needs no HTTP server.
+/// Manages and stores what operators change while a node is running: access rules, rewrite rules,
+/// bans and configuration revisions. This package does not need an HTTP server.
 @NullMarked
 package io.relais.broker.control;
 

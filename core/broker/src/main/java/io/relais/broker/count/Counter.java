@@ -3,7 +3,7 @@ package io.relais.broker.count;
 import io.relais.protocol.ReasonCode;
 import java.util.Locale;
 
-/// What a node counts. Metrics derive their names from these.
+/// The counters of a node. Metric names are derived from the names of these constants.
 public enum Counter {
   BYTES_RECEIVED("MQTT bytes received from clients"),
   BYTES_SENT("MQTT bytes sent to clients"),
@@ -66,7 +66,7 @@ public enum Counter {
 
   private final String meaning;
 
-  /// A reason of dropped messages.
+  /// Creates the counter for a drop reason.
   Counter() {
     this("Messages that were not delivered");
   }
@@ -75,7 +75,7 @@ public enum Counter {
     this.meaning = meaning;
   }
 
-  /// The help of its metric.
+  /// Returns the help text of this counter's metric.
   public String meaning() {
     return meaning;
   }
@@ -98,7 +98,7 @@ public enum Counter {
     };
   }
 
-  /// The counter of a log-in that was refused with this reason code.
+  /// Returns the counter for logins that were refused with this reason code.
   public static Counter ofRefusedLogin(ReasonCode reason) {
     return switch (reason) {
       case SERVER_BUSY -> LOGINS_BUSY;
@@ -108,12 +108,12 @@ public enum Counter {
     };
   }
 
-  /// Whether it counts dropped messages, for one reason.
+  /// Whether the counter counts the messages dropped for some reason, as opposed to other events.
   public static boolean isDrop(Counter counter) {
     return counter.ordinal() >= DROPPED_QUEUE_FULL.ordinal();
   }
 
-  /// The reason of a drop as it is written in metrics and the API, such as `queue-full`.
+  /// Returns the drop reason as it appears in metrics and the API, such as `queue-full`.
   public String reason() {
     return name().substring("DROPPED_".length()).toLowerCase(Locale.ROOT).replace('_', '-');
   }

@@ -3,19 +3,19 @@ package io.relais.broker.count;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
-/// The counts of one thread. Only this thread adds, so it needs no lock and no atomic operation.
-/// Any thread may read, and sees a recent value.
+/// The counter values of one thread. Only that thread updates them, so it needs no lock or atomic
+/// operation. Any thread may read them, and sees a recent value.
 ///
 /// Owner: a loop, or the applier.
 public final class Counters {
   private static final VarHandle VALUES = MethodHandles.arrayElementVarHandle(long[].class);
-  private static final int PADDING = 16; // keeps neighbours on other cache lines
+  private static final int PADDING = 16; // keeps neighbouring objects on other cache lines
 
   private final long[] values = new long[Counter.ALL.length + 2 * PADDING];
 
   public void add(Counter counter, long n) {
-    // An opaque write would make the compiler reload every field after it. The owner publishes this
-    // plain write with its next volatile one, before it waits.
+    // An opaque write would force the compiler to reload every field afterwards. This plain write
+    // becomes visible with the owner's next volatile write, which happens before the owner waits.
     values[PADDING + counter.ordinal()] += n;
   }
 

@@ -3,15 +3,15 @@ package io.relais.broker.count;
 import io.relais.protocol.PacketText;
 import org.jspecify.annotations.Nullable;
 
-/// A message that somebody did not get.
+/// A record of a dropped message.
 ///
-/// @param number of the record, from 1 for each run of the node
-/// @param timeMillis in log time
+/// @param number the sequence number of the record, starting at 1 in each run of the node
+/// @param timeMillis the time of the drop, in log time
 /// @param reason a counter for which [Counter#isDrop] is true
-/// @param clientId the client that did not get it, or the filter of a shared group; null: it was
-///   dropped for all
-/// @param publisher the client id of the publisher; null: the broker itself
-/// @param qos of the delivery, or of the message if it was dropped for all
+/// @param clientId the client that did not receive the message, or the filter of a shared group, or
+///   null if the message was dropped for all subscribers
+/// @param publisher the client ID of the publisher, or null if the broker published the message
+/// @param qos the QoS of the delivery, or of the message if it was dropped for all subscribers
 public record Drop(
     long number,
     long timeMillis,
@@ -23,7 +23,7 @@ public record Drop(
     int payloadBytes) {
   private static final int NAME_CHARS_MAX = 256;
 
-  /// With only the beginnings of long names, so that they cannot fill the memory.
+  /// Returns a copy with long names truncated, so that they cannot fill the memory.
   Drop shortened() {
     return new Drop(
         number,
@@ -40,7 +40,7 @@ public record Drop(
     return PacketText.cut(name, NAME_CHARS_MAX);
   }
 
-  /// Whether this client did not get the message, or published it.
+  /// Whether the client is the intended recipient or the publisher of the message.
   public boolean isOf(String client) {
     String truncatedId = shortened(client);
     return truncatedId.equals(clientId) || truncatedId.equals(publisher);

@@ -10,11 +10,13 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The messages that were dropped last, as a sample. [Counters] has how many there were; this shows
-/// which. Each reason has a sample of its own, so that a frequent one does not hide the others.
+/// A sample of the most recently dropped messages. [Counters] has the number of drops, and this
+/// class shows which messages were dropped. Each reason has its own sample, so that a frequent
+/// reason does not hide the others.
 ///
-/// Owner: any thread, without a lock. Once a second has enough records, another drop costs one
-/// read. Limits: [#EACH_SECOND] records of each reason in a second, of which [#KEPT] are kept.
+/// Owner: any thread, without a lock. Once the limit for a second is reached, each further drop
+/// costs one read. Limits: for each reason, [#RECORDS_PER_SECOND] records per second, of which the
+/// latest [#KEPT] are kept.
 public final class Drops {
   static final int EACH_SECOND = 10;
   static final int KEPT = 256;
@@ -22,7 +24,7 @@ public final class Drops {
   private static final Counter[] REASONS =
       Arrays.stream(Counter.ALL).filter(Counter::isDrop).toArray(Counter[]::new);
 
-  /// The records of one reason.
+  /// A ring buffer with the records for one reason.
   private static final class Ring {
     private static final int COUNT_BITS = 8;
     private static final long COUNT_MASK = 0xFF;
@@ -31,7 +33,7 @@ public final class Drops {
     final AtomicInteger next = new AtomicInteger();
     final AtomicLong secondAndCount = new AtomicLong();
 
-    /// Takes a place among the records of this second, if one is left.
+    /// Reserves one of this second's record slots. Returns false if none is left.
     boolean take(long nowMillis) {
       long second = nowMillis / 1_000;
       while (true) {
@@ -62,12 +64,14 @@ public final class Drops {
     Arrays.setAll(rings, i -> new Ring());
   }
 
-  /// @param listener gets each record, on the thread that dropped the message, so it must not wait
+  /// @param listener receives each sampled drop on the thread that dropped the message, so it must
+  ///   not block
   public void tell(Consumer<Drop> listener) {
     told = listener;
   }
 
-  /// The same for all drops. They have the number 0.
+  /// Like [#setSampleListener], but the listener receives all drops. Their records have the number
+  /// 0.
   public void tellAll(Consumer<Drop> listener) {
     toldAll = listener;
   }
@@ -102,7 +106,7 @@ public final class Drops {
     told.accept(drop);
   }
 
-  /// The newest first.
+  /// Returns the sampled drops, newest first.
   public List<Drop> recent() {
     List<Drop> all = new ArrayList<>();
     for (Ring ring : rings) {

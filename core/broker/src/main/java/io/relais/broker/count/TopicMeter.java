@@ -15,12 +15,14 @@ public final class TopicMeter {
   private static final int KINDS = 9;
   private static final int ROW = 32; // keeps rows on cache lines of their own
 
-  /// The counts at one moment.
+  /// A snapshot of the counts.
   ///
-  /// @param in messages by QoS as they were published
-  /// @param out messages by QoS as they were sent, one for each subscriber
-  /// @param dropped once for each subscriber, or once if it was dropped for all
-  /// @param bytesIn of payloads
+  /// @param in the number of published messages, indexed by QoS
+  /// @param out the number of messages sent, indexed by the QoS of the delivery, and counted once
+  ///   per subscriber
+  /// @param dropped the number of drops, counted once per subscriber, or just once if a message was
+  ///   dropped for all subscribers
+  /// @param bytesIn the payload bytes of the published messages
   public record Counts(long[] in, long[] out, long dropped, long bytesIn, long bytesOut) {
     public long messagesIn() {
       return in[0] + in[1] + in[2];
@@ -35,7 +37,7 @@ public final class TopicMeter {
   private final int rows;
   private final long[] values;
 
-  /// @param loops their number; the applier gets one row more
+  /// @param loops the number of loops. One more row is added for the applier
   public TopicMeter(String filter, int loops) {
     this.filter = filter;
     this.rows = loops + 1;

@@ -1,5 +1,5 @@
 /// Counts what a node does and keeps a sample of the messages that it dropped. The message path
-/// writes here without a lock; metrics, `$SYS` and operators read.
+/// writes this data without a lock. Metrics, `$SYS` and operators read it.
 @NullMarked
 package io.relais.broker.count;
 

@@ -9,13 +9,15 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Some of what is known about a client ID. Each loop of each node may know a part, and [#with]
-/// joins the parts. Immutable. All times are log time.
+/// Partial information about a client ID. Each loop of each node may know a part, and [#with]
+/// merges the parts. Immutable. All times are log time.
 ///
-/// @param visits its latest connections: the open one first, then by their end
+/// @param visits the client's latest connections: the open connection first, then the others by end
+///   time, newest first
 /// @param values the latest sampled message of each topic, newest first
-/// @param refusedLogin the latest one. Anybody can cause it, so it says nothing about the rest
-/// @param refusedMessage the latest sampled one, or a refused subscription
+/// @param refusedLogin the latest refused login. Anybody can cause a refusal with this client ID,
+///   so it says nothing about the other facts
+/// @param refusedMessage the latest sampled refusal of a message or subscription
 public record DeviceFacts(
     String clientId,
     List<Visit> visits,
@@ -25,23 +27,25 @@ public record DeviceFacts(
   public static final int VALUES_MAX = 32;
   static final int VISITS_MAX = 6;
 
-  /// A single device also takes over its own session, if it returns before its old connection has
-  /// timed out. But it rarely does that so often.
+  /// The number of recent takeovers that suggests that two devices share a client ID. A single
+  /// device also takes over its own session if it reconnects before its old connection has timed
+  /// out, but rarely this often.
   private static final int DUPLICATE_TAKEOVERS = 4;
 
   private static final long DUPLICATE_MILLIS = 120_000;
 
-  /// For this record, its lists, and its place in a table.
+  /// The estimated memory for this record, its lists and its table entry.
   private static final int OVERHEAD_BYTES = 512;
 
   private static final int OBJECT_BYTES = 48;
 
   /// A connection that was accepted.
   ///
-  /// @param seenMillis when its last packet arrived
-  /// @param skippedMillis when it last published a message that was not sampled; 0: never
-  /// @param endMillis [#OPEN] while it lasts
-  /// @param reason why it ended, as in events; null while it lasts
+  /// @param seenMillis when the client's last packet arrived
+  /// @param skippedMillis when the client last published a message that was not sampled, or 0 if it
+  ///   never did
+  /// @param endMillis when the connection ended, or [#OPEN] while it is open
+  /// @param reason why the connection ended, as reported in events, or null while it is open
   public record Visit(
       String node,
       String address,
@@ -54,12 +58,16 @@ public record DeviceFacts(
     public static final long OPEN = Long.MAX_VALUE;
   }
 
-  /// @param payload its beginning. Do not change it
-  /// @param payloadBytes its full size
+  /// A sampled message.
+  ///
+  /// @param payload the first bytes of the payload. Must not be modified
+  /// @param payloadBytes the full size of the payload
   public record Value(
       String topic, @Nullable String username, long millis, byte[] payload, int payloadBytes) {}
 
-  /// @param topic null for a login
+  /// A refused login, message or subscription.
+  ///
+  /// @param topic the topic, or null for a login
   public record Refusal(
       long millis,
       String address,
@@ -76,7 +84,9 @@ public record DeviceFacts(
     return new DeviceFacts(clientId, List.of(visits), List.of(), null, null);
   }
 
-  /// @param other wins where the times are equal
+  /// Merges these facts with other facts about the same client ID.
+  ///
+  /// @param other takes precedence where the times are equal
   public DeviceFacts with(DeviceFacts other) {
     return new DeviceFacts(
         clientId,
@@ -108,7 +118,7 @@ public record DeviceFacts(
     return other == null || first != null && first.millis > other.millis ? first : other;
   }
 
-  /// Without the values of another user who had this ID earlier.
+  /// Returns the sampled messages, except those of another user who had this client ID earlier.
   public List<Value> ownValues() {
     return values.stream()
         .filter(
@@ -121,7 +131,7 @@ public record DeviceFacts(
     return visits.stream().anyMatch(visit -> visit.skippedMillis >= value.millis);
   }
 
-  /// A copy with only the newest values.
+  /// Returns a copy that contains only the newest values.
   public DeviceFacts withValues(int maxValues) {
     return new DeviceFacts(
         clientId,
@@ -131,7 +141,7 @@ public record DeviceFacts(
         refusedMessage);
   }
 
-  /// Whether two devices seem to use this ID, and disconnect each other.
+  /// Whether two devices seem to share this client ID and keep disconnecting each other.
   public boolean looksDuplicate(long nowMillis) {
     return recentTakeovers(nowMillis) >= DUPLICATE_TAKEOVERS;
   }
@@ -143,7 +153,7 @@ public record DeviceFacts(
         .count();
   }
 
-  /// An estimate of its memory.
+  /// Estimates the memory that this record uses.
   long bytes() {
     long bytes = OVERHEAD_BYTES + bytes(clientId) + bytes(refusedLogin) + bytes(refusedMessage);
     for (Visit visit : visits) {

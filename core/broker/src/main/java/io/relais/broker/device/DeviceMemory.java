@@ -8,14 +8,15 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a loop remembers about client IDs: ended connections, refusals, and a sample of messages.
+/// Holds what a loop remembers about client IDs: ended connections, refusals, and a sample of
+/// messages.
 ///
-/// Its tables do not share their memory. So refused clients cannot push out accepted ones,
-/// anonymous clients cannot push out users, and messages cannot push out devices that have left.
+/// Each table has its own memory budget. So refused clients cannot evict accepted clients,
+/// anonymous clients cannot evict users, and messages cannot evict devices that have disconnected.
 ///
-/// Owner: the loop. Limits: the bytes of each table, and the samples in each second.
+/// Owner: the loop. Limits: the size of each table in bytes, and the number of samples per second.
 public final class DeviceMemory {
-  /// Stands for all refused clients that left the choice of their ID to the broker.
+  /// The placeholder ID for all refused clients that sent an empty client ID.
   private static final String UNNAMED = "(no client ID)";
 
   static final int PAYLOAD_BYTES_MAX = 512;
@@ -24,7 +25,8 @@ public final class DeviceMemory {
   private static final int REFUSALS_EACH_SECOND = 50;
   private static final long TABLE_BYTES_OF_NODE_MAX = 8 << 20;
 
-  /// Adding a sample to a table touches much memory, which is cheaper for many samples at once.
+  /// Samples are added to the tables in batches of this size. Adding a sample touches a lot of
+  /// memory, which is cheaper in a batch.
   private static final int PENDING_SAMPLES_MAX = 64;
 
   private record Sample(Client client, DeviceFacts.Value value) {}
@@ -54,7 +56,8 @@ public final class DeviceMemory {
     refusalsLeft = REFUSALS_EACH_SECOND;
   }
 
-  /// Keeps no user name, because it may be a token or a password in the wrong field.
+  /// Records a refused login. The user name is not kept, because it may be a token, or a password
+  /// that was entered in the wrong field.
   public void onRefusedLogin(
       Client client, long nowMillis, String reason, @Nullable String detail) {
     String id = client.clientId().isEmpty() ? UNNAMED : Timeline.shortened(client.clientId());
@@ -64,12 +67,13 @@ public final class DeviceMemory {
             id, List.of(), List.of(), refusal(client, nowMillis, null, reason, detail), null));
   }
 
-  /// @param isQuiet whether the client publishes little. Half of the samples are reserved for those
+  /// @param isQuiet whether the client rarely publishes. Half of the samples are reserved for quiet
+  ///   clients
   public boolean wantsValue(boolean isQuiet) {
     return valuesLeft > (isQuiet ? 0 : VALUES_EACH_SECOND / 2);
   }
 
-  /// @param array contains the payload
+  /// @param array the array that contains the payload
   public void onValue(
       Client client, long nowMillis, String topic, byte[] array, int start, int length) {
     valuesLeft--;
@@ -137,7 +141,8 @@ public final class DeviceMemory {
     table.add(client.network(), DeviceFacts.of(client.clientId(), visit));
   }
 
-  /// Nobody will use this client ID again. Only a refusal stays, under [#UNNAMED].
+  /// Forgets a client ID that the broker generated, because it will never be used again. Only a
+  /// refused message is kept, under [#UNNAMED].
   public void onUnnamedLeft(Client client) {
     addPendingSamples();
     FairTable table = client.username() == null ? anonymousMessages : userMessages;
@@ -157,13 +162,13 @@ public final class DeviceMemory {
     tables.forEach(table -> table.remove(clientId));
   }
 
-  /// There can be several parts for each client ID.
+  /// Returns the facts about these client IDs. There can be several partial records for each ID.
   public List<DeviceFacts> of(List<String> clientIds) {
     addPendingSamples();
     return tables.stream().flatMap(table -> clientIds.stream().flatMap(table::get)).toList();
   }
 
-  /// The same for all client IDs.
+  /// Like [#of], but for all client IDs.
   public List<DeviceFacts> all() {
     addPendingSamples();
     List<DeviceFacts> all = new ArrayList<>();

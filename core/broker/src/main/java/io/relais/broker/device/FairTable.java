@@ -10,17 +10,18 @@ import java.util.Objects;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Facts by client ID. When it is full, the address that uses the most memory loses the entry that
-/// has not changed for the longest time. So somebody who invents IDs pushes out their own. Each
-/// address has its own entry for an ID, so that nobody pays for the facts of another.
+/// A table of device facts, keyed by client ID. When the table is full, it evicts the least
+/// recently changed entry of the address that uses the most memory. So an attacker who invents
+/// client IDs only evicts their own entries. Each address has its own entry for an ID, so that no
+/// address is charged for the facts of another.
 ///
-/// Owner: a loop. Limits: a number of bytes.
+/// Owner: a loop. Limits: a maximum number of bytes.
 final class FairTable {
   /// The entries that one address has created, oldest first.
   private static final class Share {
     final String network;
     LinkedHashMap<String, DeviceFacts> entries = new LinkedHashMap<>(2);
-    int peak; // of its entries
+    int peak; // the largest number of entries since the map was last rebuilt
     long bytes;
     long lastChange;
 
@@ -28,7 +29,8 @@ final class FairTable {
       this.network = network;
     }
 
-    /// A hash map keeps its largest array, which nobody would pay for.
+    /// Rebuilds the map when most of its entries are gone. A hash map never shrinks its array, and
+    /// that memory would not be charged to any address.
     void shrink() {
       peak = Math.max(peak, entries.size());
       if (entries.size() < peak / 4) {
@@ -52,8 +54,8 @@ final class FairTable {
     this.bytesMax = bytesMax;
   }
 
-  /// Adds facts to those that it has from this address.
-  @SuppressWarnings("JdkObsolete") // an array would stay large after its entries have left
+  /// Merges new facts into the entry for this address and client ID.
+  @SuppressWarnings("JdkObsolete") // an ArrayList would stay large after its entries are removed
   void add(String network, DeviceFacts more) {
     String id = more.clientId();
     Share share = byNetwork.computeIfAbsent(network, Share::new);

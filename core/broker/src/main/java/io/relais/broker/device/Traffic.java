@@ -1,13 +1,14 @@
 package io.relais.broker.device;
 
-/// How much a client has published in the current period of five seconds, and in the one before. It
-/// needs no timer: the first message of a period begins it.
+/// Measures how much a client has published in the current five-second period and in the previous
+/// period. No timer is needed, because the first message of a period starts that period.
 ///
 /// Owner: the client's loop. Other threads may read the rates as an estimate, which can be stale.
 public final class Traffic {
   private static final int PERIOD_MILLIS = 5_000;
 
-  /// So that a flooding client leaves samples for the others.
+  /// The maximum number of samples per period, so that a flooding client leaves samples for other
+  /// clients.
   private static final int SAMPLES_OF_PERIOD = 50;
 
   private long endsMillis;
@@ -36,7 +37,7 @@ public final class Traffic {
     refused = false;
   }
 
-  /// Whether the last message may be remembered.
+  /// Whether the latest message may be sampled.
   public boolean isSample() {
     return messages <= SAMPLES_OF_PERIOD;
   }
@@ -45,7 +46,7 @@ public final class Traffic {
     return messagesBefore + messages <= SAMPLES_OF_PERIOD / 2;
   }
 
-  /// A message is not remembered.
+  /// Records that a message was not sampled.
   public void onSkipped(long nowMillis) {
     skippedMillis = nowMillis;
   }
@@ -59,7 +60,7 @@ public final class Traffic {
     refused = false;
   }
 
-  /// @return true once in each period
+  /// Returns true only for the first call in each period.
   public boolean takeRefusal() {
     boolean isFirst = !refused;
     refused = true;
@@ -74,7 +75,7 @@ public final class Traffic {
     return rate(bytesBefore, (double) bytes, nowMillis);
   }
 
-  /// The average of the last five to ten seconds.
+  /// Returns the average rate per second over the last five to ten seconds.
   private double rate(double before, double current, long nowMillis) {
     long ageMillis = Math.max(0, nowMillis - endsMillis + PERIOD_MILLIS);
     if (ageMillis < PERIOD_MILLIS) {

@@ -1,4 +1,5 @@
-/// What the broker remembers about client IDs, also after their connections and sessions end.
+/// Information that the broker remembers about client IDs, even after their connections and
+/// sessions have ended.
 @NullMarked
 package io.relais.broker.device;
 

@@ -27,15 +27,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Publishes events of clients under `$events/client/...`, and a sample of dropped messages under
-/// `$events/message/dropped`. The messages have QoS 0, and are created only if somebody has
-/// subscribed.
+/// Publishes client events under `$events/client/...`, and a sample of dropped messages under
+/// `$events/message/dropped`. The messages have QoS 0, and are created only if there is a
+/// subscriber.
 ///
-/// One loop, which is chosen by the client ID, publishes all events of a client. So they stay in
-/// order even if the client reconnects on another loop.
+/// All events of a client are published by one loop, which is chosen by the client ID. So the
+/// events stay in order even if the client reconnects on another loop.
 ///
-/// Owner: any loop. Limits: [#IN_TRANSIT_MAX] events that are not published yet. Further ones are
-/// dropped and counted. The same happens if another loop cannot keep up.
+/// Owner: any loop. Limits: [#IN_TRANSIT_MAX] events that are not published yet. Further events are
+/// dropped and counted. Events are also dropped and counted if another loop cannot keep up.
 public final class ClientEvents {
   static final int IN_TRANSIT_MAX = 100_000;
 
@@ -53,7 +53,7 @@ public final class ClientEvents {
     }
   }
 
-  private volatile boolean on; // read when a client comes, goes or subscribes
+  private volatile boolean on; // read when a client connects, disconnects or subscribes
   private volatile @Nullable ClientObserver observer;
   private final List<Distributor> distributors;
   private final Drops drops;
@@ -68,7 +68,7 @@ public final class ClientEvents {
     this.drops = drops;
   }
 
-  /// Turns events on or off. Any thread.
+  /// Turns events on or off. May be called from any thread.
   void turn(boolean enabled) {
     on = enabled;
   }
@@ -94,7 +94,7 @@ public final class ClientEvents {
     announce(CONNECTED, loop, client, (json, view) -> json);
   }
 
-  /// @param reason null: the connection was lost
+  /// @param reason the reason code, or null if the connection was lost
   void disconnected(Loop loop, Client client, @Nullable ReasonCode reason) {
     tell(target -> target.onDisconnected(client, word(reason)));
     announce(
@@ -104,7 +104,9 @@ public final class ClientEvents {
         (json, view) -> text(json.append(",\"reason\":"), word(reason)));
   }
 
-  /// @param reason null: the connection was lost
+  /// Returns the name that events use for a disconnect reason.
+  ///
+  /// @param reason the reason code, or null if the connection was lost
   public static String word(@Nullable ReasonCode reason) {
     return switch (reason) {
       case null -> "connection-lost";
@@ -199,9 +201,9 @@ public final class ClientEvents {
     drops.note(Counter.DROPPED_EVENTS, loop.nowMillis(), topic.name, clientId, null, 0, bytes);
   }
 
-  /// Reports a dropped message. Any thread. The event is published later, because this can be
-  /// called in the middle of a delivery. There are no events for dropped events, because they could
-  /// cause each other forever.
+  /// Reports a dropped message. May be called from any thread. The event is published later,
+  /// because this method can be called in the middle of a delivery. Dropped events are not
+  /// reported, because that could cause an endless chain of events.
   public void dropped(Drop drop) {
     if (!on || drop.topic().startsWith("$events/")) {
       return;
@@ -232,7 +234,7 @@ public final class ClientEvents {
 
   // ---- JSON
 
-  /// Starts an object with the fields that all events have.
+  /// Starts a JSON object with the fields that all events have.
   private StringBuilder begin(Loop loop, Client client, String clientId) {
     var json = new StringBuilder(256).append("{\"clientId\":");
     text(json, clientId).append(",\"username\":");

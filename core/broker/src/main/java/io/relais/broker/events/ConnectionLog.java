@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /// Logs connects and disconnects (`log.connections`) in mosquitto's wording, so that existing log
 /// filters work.
 ///
-/// Owner: any thread. `relais-connections` writes the lines, because the log can block. Limits:
-/// [#WAITING_MAX] lines. The log says how many more were left out.
+/// Owner: any thread. The `relais-connections` thread writes the lines, because logging can block.
+/// Limits: [#WAITING_MAX] pending lines. The log reports how many further lines were omitted.
 public final class ConnectionLog {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLog.class);
   private static final int WAITING_MAX = 10_000;
@@ -68,7 +68,7 @@ public final class ConnectionLog {
                 username == null ? "" : ", u'" + cut(username) + "'"));
   }
 
-  /// @param reason null: the connection was lost
+  /// @param reason the reason code, or null if the connection was lost
   void disconnected(Client client, @Nullable ReasonCode reason) {
     if (!on) {
       return;

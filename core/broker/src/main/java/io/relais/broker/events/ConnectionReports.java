@@ -28,7 +28,7 @@ public final class ConnectionReports {
     this.flapping = flapping;
   }
 
-  /// Any thread.
+  /// Applies new settings. May be called from any thread.
   public void change(BrokerSettings settings) {
     flapping.change(settings.flapping());
     events.turn(settings.mqtt().events());
@@ -51,13 +51,13 @@ public final class ConnectionReports {
     }
   }
 
-  /// The broker is about to end the connection of a client.
+  /// Called when the broker is about to end a client's connection.
   public void onDisconnecting(
       Peer peer, String clientId, ReasonCode reason, @Nullable String detail) {
     refusals.onDisconnect(peer, clientId, reason, detail);
   }
 
-  /// @param reason null: the connection was lost
+  /// @param reason the reason code, or null if the connection was lost
   public void onDisconnected(Loop loop, Client client, @Nullable ReasonCode reason) {
     log.disconnected(client, reason);
     events.disconnected(loop, client, reason);

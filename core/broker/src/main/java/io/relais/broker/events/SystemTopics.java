@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The `$SYS` topics, with the names that mosquitto gave them. Values are text. A value is
-/// published when it changes, and new subscribers get it as if it were retained. It never enters
-/// the store.
+/// Publishes the `$SYS` topics, under the same names as mosquitto. Values are strings. A value is
+/// published when it changes, and new subscribers get it as if it were retained. Values are never
+/// written to the store.
 ///
 /// Owner: `update` runs on the first loop; all loops read `values`.
 public final class SystemTopics {
@@ -35,7 +35,7 @@ public final class SystemTopics {
   private final Distributor distributor;
   private final NodeCounters counters;
   private final String version;
-  private int intervalSeconds; // belongs to the first loop, like the next field
+  private int intervalSeconds; // this field and the next belong to the first loop
   private @Nullable ScheduledFuture<?> updates;
   private final long startNanos = System.nanoTime();
   private final Map<String, Message> values = new ConcurrentSkipListMap<>();
@@ -79,9 +79,9 @@ public final class SystemTopics {
             });
   }
 
-  /// Changes the interval of updates. Any thread.
+  /// Changes the update interval. May be called from any thread.
   ///
-  /// @param seconds 0: no updates, and new subscribers get no values
+  /// @param seconds the new interval. With 0, updates stop and new subscribers get no values
   public void each(int seconds) {
     Loop loop = distributor.loop();
     loop.eventLoop()
@@ -103,7 +103,7 @@ public final class SystemTopics {
             });
   }
 
-  /// Any thread.
+  /// Returns the current values whose topics match a filter. May be called from any thread.
   public List<Message> matching(String filter) {
     List<Message> found = new ArrayList<>();
     for (Message value : values.values()) {
@@ -175,7 +175,7 @@ public final class SystemTopics {
     load(changed, "connections", sum(Counter.CONNECTIONS_ACCEPTED));
   }
 
-  /// Moving averages over 1, 5 and 15 minutes, per minute.
+  /// Updates the moving averages of a per-minute rate over 1, 5 and 15 minutes.
   private void load(List<Message> changed, String name, long count) {
     Long before = lastCounts.put(name, count);
     double perMinute = (count - (before == null ? 0 : before)) * 60.0 / intervalSeconds;

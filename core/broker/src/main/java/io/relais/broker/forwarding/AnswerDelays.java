@@ -14,15 +14,16 @@ final class AnswerDelays {
   static final Duration DELAY_MIN = Duration.ofMillis(200);
   static final Duration WINDOW = Duration.ofSeconds(30);
 
-  /// A single pause of the garbage collector does not make a node slow.
+  /// The number of different seconds in which a node must be late to count as slow. A single
+  /// garbage collection pause is not enough.
   static final int SECONDS_MIN = 3;
 
   private static final long SECOND_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /// When each node was late, at most once per second.
+  /// The times at which each node was late, recorded at most once per second.
   private final Map<String, ArrayDeque<Long>> lateNanos = new HashMap<>();
 
-  /// @param waitedNanos how long a request has waited for this node alone
+  /// @param waitedNanos how long the request waited when only this node's response was missing
   void onLastAnswer(String node, long waitedNanos, long nowNanos) {
     if (waitedNanos < DELAY_MIN.toNanos()) {
       return;
@@ -40,7 +41,8 @@ final class AnswerDelays {
     lateNanos.remove(node);
   }
 
-  /// The nodes that were late in [#SECONDS_MIN] different seconds of the last [#WINDOW].
+  /// Returns the nodes that were late in [#SECONDS_MIN] different seconds within the last
+  /// [#WINDOW].
   Set<String> slowNodes(long nowNanos) {
     lateNanos.values().forEach(times -> times.removeIf(time -> nowNanos - time > WINDOW.toNanos()));
     lateNanos.values().removeIf(ArrayDeque::isEmpty);

@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Messages that reach transient subscribers when the store applies them: wills, delayed messages,
-/// stored QoS 2 and API messages, and in a cluster everything that goes through the log. The first
-/// loop routes all of them, so subscribers on all nodes get them in the order of the log.
+/// Delivers the messages that reach transient subscribers only when the store applies them: wills,
+/// delayed messages, stored QoS 2 and API messages, and in a cluster everything that goes through
+/// the log. The first loop routes all of these messages, so subscribers on all nodes get them in
+/// log order.
 ///
-/// Owner: the applier. Any loop may call the methods that append. Limits: those of
-/// [LoopBackpressure].
+/// Owner: the applier. Any loop may call the methods that append. Limits: see [LoopBackpressure].
 public final class AppliedMessages {
   private static final Logger LOG = LoggerFactory.getLogger(AppliedMessages.class);
 
@@ -32,7 +32,8 @@ public final class AppliedMessages {
   private List<Consumer<Distributor>> sends = new ArrayList<>();
   private Map<Loop, List<Runnable>> afterwards = new HashMap<>();
   private List<EarlyRetained.Applied> retained = new ArrayList<>();
-  private final AtomicInteger lateRetained = new AtomicInteger(); // applied, but not delivered
+  // retained messages that are applied but not yet delivered
+  private final AtomicInteger lateRetained = new AtomicInteger();
   private long bytes;
 
   /// @param distributor the first loop's distributor
@@ -41,7 +42,8 @@ public final class AppliedMessages {
     this.inflow = inflow;
   }
 
-  /// Submits a message of this node, and delivers it when the store has applied it.
+  /// Submits a message that was published on this node, and delivers it when the store has applied
+  /// it.
   ///
   /// @param send delivers the message on this node, unless the store refuses it
   /// @param stored receives the store's response, on the loop
@@ -78,8 +80,8 @@ public final class AppliedMessages {
             });
   }
 
-  /// Like [#append], but `onOutcome` gets the store's response only after the delivery. So nothing
-  /// that is published after an acknowledgement can overtake the message.
+  /// Like [#append], but `onOutcome` gets the store's response only after the delivery. This
+  /// ensures that nothing published after the acknowledgement can overtake the message.
   public void appendAndDeliver(
       Loop loop,
       Command.Append command,
@@ -163,14 +165,14 @@ public final class AppliedMessages {
     for (Consumer<Distributor> message : batch) {
       try {
         message.accept(distributor);
-      } catch (RuntimeException e) { // must not hold up the messages behind it
+      } catch (RuntimeException e) { // one failure must not block the remaining messages
         LOG.error("A message is lost because of an internal error", e);
       }
     }
     if (!values.isEmpty()) {
       try {
         distributor.repeatNewerRetained(values);
-      } catch (RuntimeException e) { // must not hold up the acknowledgements
+      } catch (RuntimeException e) { // a failure must not block the acknowledgements
         LOG.error("A retained value was not repeated because of an internal error", e);
       }
       lateRetained.addAndGet((int) -values.stream().filter(value -> !value.isEarly()).count());

@@ -36,7 +36,7 @@ public final class Barrier {
 
   private static final Duration IDLE_TICK = Duration.ofMillis(300);
 
-  /// The lease duration as measured by the holder, from when it sent its request.
+  /// The lease duration as measured by the holder, starting when it sent its request.
   private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /// The lease duration as measured by the granting node. It is longer to allow for clock drift.
@@ -51,12 +51,12 @@ public final class Barrier {
   private static final long WARM_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /// The work that this node does before responding to another node. Any thread may call these
-  /// methods or run `then`.
+  /// methods or run `onDone`.
   public interface Duties {
     /// Forwards and stores everything that clients have sent to this node so far.
     void flush(Runnable onDone);
 
-    /// Ends the connection of a client, if it has its session on this node.
+    /// Ends the client's connection if the client has its session on this node.
     void release(String clientId, Runnable onDone);
   }
 
@@ -64,7 +64,7 @@ public final class Barrier {
   private static final class Other {
     final String name;
     @Nullable Link link;
-    long answeredNanos; // when this node last gave it a lease
+    long answeredNanos; // when this node last granted it a lease
 
     Other(String name, long answeredNanos) {
       this.name = name;
@@ -76,14 +76,18 @@ public final class Barrier {
   private static final class Link {
     long openedNanos;
     long leaseEndNanos;
-    @Nullable Answer early; // becomes a lease when this node has applied its position
-    List<Long> catchingUp = new ArrayList<>(); // requests that wait for the next flush
+    // a response that becomes a lease once this node has applied the response's position
+    @Nullable Answer early;
+    // stamps of the requests that are waiting for the next flush
+    List<Long> catchingUp = new ArrayList<>();
     boolean flushing;
     long flushNanos; // when the flush began
   }
 
-  /// @param stamp the time of the request, which also identifies it
-  /// @param position the last command that the other node had applied
+  /// A response from another node.
+  ///
+  /// @param stamp the time of the request, which also identifies the request
+  /// @param position the position of the last command that the other node had applied
   private record Answer(long stamp, long position) {}
 
   /// A request that is waiting for responses.
@@ -92,7 +96,7 @@ public final class Barrier {
     final Frame kind;
     final Runnable then;
     final List<Other> missing = new ArrayList<>(2);
-    long position; // that this node must apply before it continues
+    long position; // the log position that this node must apply before the request completes
     long progressNanos; // time of the request, or of its latest response
 
     Request(long stamp, Frame kind, Runnable onDone) {
@@ -118,7 +122,7 @@ public final class Barrier {
   private final AnswerDelays delays = new AnswerDelays();
   private long lastStamp;
   private long renewedNanos;
-  private volatile boolean isLeaseUsed; // since it was renewed
+  private volatile boolean isLeaseUsed; // whether the lease was used since it was last renewed
   private volatile long applied;
   private long subscribedHere; // position of the last durable subscription of a client on this node
   private long subscribedElsewhere;
@@ -145,7 +149,7 @@ public final class Barrier {
   }
 
   private void useLease() {
-    if (!isLeaseUsed) { // a write for each message would be costly
+    if (!isLeaseUsed) { // a volatile write for each message would be expensive
       isLeaseUsed = true;
     }
   }
@@ -154,11 +158,12 @@ public final class Barrier {
     return nanoTime.getAsLong() - startNanos;
   }
 
-  // ---- requests. `then` runs with the lock held, so it must only pass a task to a loop.
+  // ---- requests. `onDone` runs with the lock held, so it must only pass a task to a loop.
 
-  /// Waits until each other node knows the subscriptions of this one, or has lost its lease.
+  /// Runs `onDone` once every other node knows this node's subscriptions or has lost its lease.
   ///
-  /// @param durable whether a subscription has changed in the state, which the others must apply
+  /// @param durable whether a subscription has changed in the state, in which case the other nodes
+  ///   must apply that change
   synchronized void announce(boolean durable, Runnable onDone) {
     if (durable) {
       subscribedHere = applied;
@@ -167,13 +172,15 @@ public final class Barrier {
     ask(request, announcement(request.stamp));
   }
 
-  /// Waits until this node has everything that clients have sent to other nodes so far.
+  /// Runs `onDone` once this node has received everything that clients have sent to other nodes so
+  /// far.
   synchronized void catchUp(Runnable onDone) {
     var request = new Request(stamp(), Frame.CATCH_UP, onDone);
     ask(request, Frame.CATCH_UP.begin().u8(request.stamp).copy());
   }
 
-  /// Waits until an older connection of the client on another node has released its session.
+  /// Runs `onDone` once any older connection of the client on another node has released its
+  /// session.
   synchronized void takeOver(String clientId, Runnable onDone) {
     var request = new Request(stamp(), Frame.TAKE_OVER, onDone);
     ask(request, Frame.TAKE_OVER.begin().u8(request.stamp).sized(clientId).copy());
@@ -202,12 +209,14 @@ public final class Barrier {
     }
   }
 
-  /// Assumes that this node's previous process may have granted a lease just before the restart.
+  /// Returns the entry for another node, and creates it if necessary. A new entry assumes that this
+  /// node's previous process granted a lease just before the restart.
   private Other other(String name) {
     return others.computeIfAbsent(name, absent -> new Other(name, TIMEOUT_NANOS - PROMISE_NANOS));
   }
 
-  /// A healthy node renews its lease before expiry. A disconnected node may still hold a lease.
+  /// Whether a request must wait for a node. A healthy node renews its lease before it expires. A
+  /// disconnected node may still hold a lease.
   private boolean waitsFor(Request request, Other other) {
     long silentNanos = now() - other.answeredNanos;
     return other.link != null
@@ -239,8 +248,8 @@ public final class Barrier {
     }
   }
 
-  /// Ignores takeovers, whose delay depends on the client rather than the node, and new links,
-  /// because every node is slow during startup.
+  /// Records how long the last node kept a request waiting. Ignores takeovers, whose delay depends
+  /// on the client rather than the node, and new links, because every node is slow during startup.
   private void noteDelay(Request request, Other last) {
     Link link = last.link;
     if (request.kind != Frame.TAKE_OVER
@@ -250,7 +259,7 @@ public final class Barrier {
     }
   }
 
-  /// The nodes that have lately made subscribers of this node wait.
+  /// Returns the nodes that have recently kept this node's subscribers waiting.
   synchronized Set<String> delayingNodes() {
     return delays.slowNodes(now());
   }
@@ -271,8 +280,8 @@ public final class Barrier {
     request.then.run();
   }
 
-  /// This node has applied all commands up to a position, and has passed their messages to the
-  /// loops.
+  /// Called when this node has applied all commands up to a position, and has passed their messages
+  /// to the loops.
   synchronized void onApplied(long position) {
     applied = position;
     updateLeases();
@@ -286,7 +295,7 @@ public final class Barrier {
     return applied;
   }
 
-  /// Waits until this node has applied a position.
+  /// Runs `onDone` once this node has applied the log up to a position.
   synchronized void afterApplying(long position, Runnable onDone) {
     var request = new Request(stamp(), Frame.AFTER, onDone);
     request.position = position;
@@ -356,7 +365,7 @@ public final class Barrier {
 
   // ---- links
 
-  /// Call this after the filters of this node were sent on the new link.
+  /// Must be called after this node's filters have been sent on the new link.
   synchronized void opened(String node) {
     Other other = other(node);
     other.link = new Link();
@@ -370,7 +379,7 @@ public final class Barrier {
     }
   }
 
-  /// Call this before the subscribers of the node are forgotten.
+  /// Must be called before the other node's subscribers are removed.
   synchronized void closed(String node) {
     other(node).link = null;
     delays.forget(node); // the next link may lead to a new process
@@ -378,7 +387,7 @@ public final class Barrier {
     stopWaiting();
   }
 
-  /// @param frame what follows the first byte
+  /// @param frame the rest of the frame, after its first byte
   synchronized void received(String node, Frame kind, ByteReader frame) {
     Other other = other(node);
     Link link = requireNonNull(other.link);
@@ -394,7 +403,8 @@ public final class Barrier {
       case CATCH_UP -> {
         if (link.flushing && now() - link.flushNanos > TIMEOUT_NANOS) {
           answer(
-              other, link, stamp); // the store of this node hangs, which must not slow the others
+              // this node's store is stuck, which must not slow down the other nodes
+              other, link, stamp);
         } else {
           link.catchingUp.add(stamp);
           flush(other, link);
@@ -425,7 +435,7 @@ public final class Barrier {
   }
 
   private synchronized void answer(Other other, Link link, long stamp) {
-    if (other.link == link) { // a new link may lead to a new process, with other stamps
+    if (other.link == link) { // a new link may lead to a new process, which uses different stamps
       other.answeredNanos = now();
       send(other, Frame.ANSWER.begin().u8(stamp).u8(applied).copy());
     }

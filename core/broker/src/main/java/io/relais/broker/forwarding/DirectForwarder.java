@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /// Forwards one loop's QoS 1 messages over the direct links when only transient sessions subscribe
 /// to them. Each node gets one frame per turn and confirms it. Messages that are not confirmed in
-/// time must go through the log. By then the node would ignore the frame, see [RemoteNode#takes].
+/// time must go through the log. After that timeout, the other node ignores the frame, see
+/// [RemoteNode#accepts].
 ///
 /// Owner: the loop. Limits: [#BYTES_MAX] bytes in [#TURNS_MAX] turns may await confirmation.
 public final class DirectForwarder {
@@ -25,7 +26,8 @@ public final class DirectForwarder {
   private static final long BYTES_MAX = 8 << 20;
   private static final int TURNS_MAX = 1_024;
 
-  /// On a slow network, a larger message would not arrive in time.
+  /// The largest payload that is forwarded directly. On a slow network, a larger message would not
+  /// arrive in time.
   private static final int PAYLOAD_BYTES_MAX = 64 * 1024;
 
   private static final long CHECK_INTERVAL_MILLIS = 50;
@@ -68,9 +70,11 @@ public final class DirectForwarder {
 
   private final Loop loop;
   private final ArrayDeque<Turn> sent = new ArrayDeque<>(0);
-  private final Map<RemoteSubscriber, ByteWriter> frames = new HashMap<>(); // of this turn
+  // the frames of the current turn
+  private final Map<RemoteSubscriber, ByteWriter> frames = new HashMap<>();
   private @Nullable Turn current;
-  private long number = System.nanoTime(); // must not match responses to an earlier process
+  // the start value keeps responses to an earlier process from matching
+  private long number = System.nanoTime();
   private long bytes;
   private boolean hasFailed; // after a timeout, the node ignores all frames still in flight
   private boolean isCheckScheduled;
@@ -109,10 +113,10 @@ public final class DirectForwarder {
     bytes += size;
   }
 
-  /// The last turn that a node has not confirmed; 0: none.
+  /// Returns the number of the last turn that the node has not confirmed, or 0 if there is none.
   private long unconfirmedBy(RemoteSubscriber node) {
     if (current != null && current.missing.containsKey(node.name())) {
-      return number; // on a link that has broken within this turn
+      return number; // sent on a link that broke during this turn
     }
     for (Turn turn : sent.reversed()) {
       if (turn.missing.containsKey(node.name())) {
@@ -155,7 +159,7 @@ public final class DirectForwarder {
       for (var forward : turn.messages) {
         try {
           forward.sender.onSettled(turn.isConfirmedBy(forward.nodes));
-        } catch (RuntimeException e) { // must not hold up the other publishers
+        } catch (RuntimeException e) { // one failure must not block the other publishers
           LOG.error("A message is not acknowledged because of an internal error", e);
         }
       }

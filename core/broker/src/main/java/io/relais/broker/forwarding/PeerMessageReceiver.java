@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Receives messages from the links to other nodes and passes them to the loops.
 ///
-/// Owner: the links, each for its own node. Limits: links are not read while the [LoopBackpressure]
-/// is full.
+/// Owner: the links; each link handles the messages of its own node. Limits: links are not read
+/// while the [LoopBackpressure] is full.
 final class PeerMessageReceiver {
   private final List<Distributor> distributors;
-  private final List<DirectForwarder> forwarders; // by loop
+  private final List<DirectForwarder> forwarders; // indexed by loop
   private final Barrier barrier;
   private final Bus bus;
   private final LoopBackpressure inflow;
@@ -48,7 +48,8 @@ final class PeerMessageReceiver {
     }
   }
 
-  /// Messages from one loop of another node go to one loop here, so they stay in order.
+  /// Passes a frame of messages to a loop. All messages from one loop of another node go to the
+  /// same local loop, so they stay in order.
   void onMessages(byte[] frame) {
     Distributor to = distributors.get((frame[1] & 0xFF) % distributors.size());
     inflow.execute(to.loop(), frame.length, () -> deliver(frame, to));
@@ -100,7 +101,7 @@ final class PeerMessageReceiver {
     to.loop().eventLoop().execute(() -> forwarders.get(to.loop().index()).onConfirmed(from, turn));
   }
 
-  /// Makes the next message of a frame the loop's current one.
+  /// Makes the next message in a frame the loop's current message.
   private static Route begin(byte[] frame, ByteReader reader, Distributor to) {
     String publisher = reader.string();
     int length = reader.variableInt();

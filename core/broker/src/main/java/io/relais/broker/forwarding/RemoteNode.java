@@ -28,7 +28,7 @@ public final class RemoteNode implements RemoteSubscriber {
     ByteWriter messages = new ByteWriter(4 * 1024);
     int count;
     long behind; // the last position that was sent in a Frame.AFTER
-    // Of the first message, as a sample if the batch is dropped:
+    // Details of the first message, used as the sample if the batch is dropped:
     String topic = "";
     @Nullable String publisher;
     int qos;
@@ -37,12 +37,14 @@ public final class RemoteNode implements RemoteSubscriber {
 
   final String name;
   final UnconfirmedMessages unconfirmed = new UnconfirmedMessages();
-  long awaited; // the last position of a Frame.AFTER; only the link uses it
-  long answeredStamp = Long.MIN_VALUE / 2; // of the newest barrier response; link thread only
+  long awaited; // the position in the last awaited Frame.AFTER; link thread only
+  // the stamp of the newest barrier response; link thread only
+  long answeredStamp = Long.MIN_VALUE / 2;
 
   private volatile long applied; // the position in the node's last response
   private volatile boolean confirms;
-  private final Map<Integer, Long> taken = new HashMap<>(); // by remote loop; first loop only
+  // the last accepted turn of each remote loop; first loop only
+  private final Map<Integer, Long> taken = new HashMap<>();
   private final Bus bus;
   private final Batch[] batches;
 
@@ -84,7 +86,7 @@ public final class RemoteNode implements RemoteSubscriber {
   /// come through the log instead. Forwarded messages must not arrive after their copies from the
   /// log, or before the messages of an earlier skipped frame.
   ///
-  /// @param previous the turn that must have been delivered before; 0: none
+  /// @param previous the turn that must already have been delivered, or 0 if there is none
   /// @param isRecent whether the frame is too recent to have timed out on the sender
   boolean takes(int loop, long turn, long previous, boolean isRecent) {
     boolean isAccepted = isRecent && (previous == 0 || previous == taken.getOrDefault(loop, 0L));
@@ -126,7 +128,8 @@ public final class RemoteNode implements RemoteSubscriber {
     if (count == 0) {
       return;
     }
-    batch.count = 0; // before sending, so that the next message begins a batch even if this fails
+    // reset before sending, so that the next message starts a new batch even if sending fails
+    batch.count = 0;
     if (batch.behind < behind) {
       batch.behind = behind;
       bus.send(name, Frame.AFTER.begin().u8(batch.behind).copy(), false);

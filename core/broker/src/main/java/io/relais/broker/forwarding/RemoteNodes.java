@@ -30,27 +30,27 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The other nodes of a cluster, as the broker sees them. Each node tells the others which filters
-/// its clients subscribe to, and gets only the QoS 0 messages that match. Messages of QoS 1 and 2
-/// reach other nodes through the log or through [DirectForwarder]. If the node chosen for a shared
-/// group fails before it receives the message, another node is chosen.
+/// The broker's view of the other nodes of a cluster. Each node tells the others which filters its
+/// clients subscribe to, and gets only the QoS 0 messages that match. QoS 1 and 2 messages reach
+/// other nodes through the log or through [DirectForwarder]. If the node chosen for a shared group
+/// fails before it receives the message, another node is chosen.
 ///
-/// Owner: the links of the [Bus], each for its own node. Other threads may call the methods under
-/// *any thread*.
+/// Owner: the links of the [Bus]; each link handles the state of its own node. Other threads may
+/// call the methods that are marked *any thread*.
 public final class RemoteNodes implements Bus.Receiver {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteNodes.class);
 
   private static final int FILTERS_BYTES = 64 * 1024;
 
-  /// How long the filters of a node are kept after its link has broken. Its clients may still be
-  /// there, so the messages that they miss count as dropped.
+  /// How long a node's filters are kept after its link has broken. The node's clients may still be
+  /// connected, so the messages that they miss count as dropped.
   private static final long FILTERS_KEPT_SECONDS = 10;
 
-  /// Learns about the members of shared groups on other nodes, from any thread.
+  /// Is notified about the members of shared groups on other nodes. May be called from any thread.
   public interface GroupObserver {
     void onMembers(SubscriptionFilter group);
 
-    /// This node now knows all members on another node.
+    /// Called when this node has learned of all group members on another node.
     void onNodeKnown();
   }
 
@@ -64,15 +64,15 @@ public final class RemoteNodes implements Bus.Receiver {
   private final Bus bus;
   private final SubscriptionTree tree;
   private final GroupObserver groupObserver;
-  private final List<DirectForwarder> forwarders; // by loop
+  private final List<DirectForwarder> forwarders; // indexed by loop
   private final List<Distributor> distributors;
   private final Map<String, RemoteNode> nodes =
-      new ConcurrentHashMap<>(); // of the last link to each
+      new ConcurrentHashMap<>(); // the instance for the latest link to each node
   private final Map<String, Subscribed> subscribed = new ConcurrentHashMap<>();
   private final PeerMessageReceiver arrivals;
-  private final List<TurnRequests> requests; // by loop
+  private final List<TurnRequests> requests; // indexed by loop
 
-  /// The nodes whose subscriptions this one knows.
+  /// The nodes whose subscriptions this node knows.
   private final Set<String> known = ConcurrentHashMap.newKeySet();
 
   public RemoteNodes(
@@ -124,7 +124,7 @@ public final class RemoteNodes implements Bus.Receiver {
       if (!rates.hasLimits()) {
         pause = allowed;
       }
-    } catch (RuntimeException e) { // must not end the ticks
+    } catch (RuntimeException e) { // a failure must not stop the timer
       LOG.error("The other nodes were not checked because of an internal error", e);
     }
     if (!timer.isShutdown()) {
@@ -142,8 +142,8 @@ public final class RemoteNodes implements Bus.Receiver {
 
   // ---- filters
 
-  /// Tells one node which filters have subscribers here. Called with the lock of the tree, so the
-  /// changes are sent in order.
+  /// Tells another node which filters have subscribers on this node. Called while the subscription
+  /// tree's lock is held, so the changes are sent in order.
   private final class Subscribed implements SubscriptionTree.Follower {
     private final String node;
     private final ByteWriter filters = new ByteWriter(256);
@@ -273,7 +273,8 @@ public final class RemoteNodes implements Bus.Receiver {
       case REACHED -> node(node).unconfirmed.onReached(reader.u8());
       case AFTER -> arrivals.awaitLog(node(node), reader.u8());
       case MESSAGES -> arrivals.onMessages(frame);
-      case null -> {} // within a format, a later version adds only frames that are safe to ignore
+      // within one cluster format, later versions add only frames that are safe to ignore
+      case null -> {}
     }
   }
 
@@ -285,18 +286,20 @@ public final class RemoteNodes implements Bus.Receiver {
     return node;
   }
 
-  /// Whether this node and another one know the subscriptions of each other. Any thread.
+  /// Whether this node and the given node know each other's subscriptions. May be called from any
+  /// thread.
   public boolean isLinked(String node) {
     return known.contains(node);
   }
 
-  /// Whether it is certain that no member of a shared group is connected to another node. Any
-  /// thread.
+  /// Whether it is certain that no member of a shared group is connected to another node. May be
+  /// called from any thread.
   public boolean isWithoutMembers(SubscriptionFilter group) {
     return known.containsAll(bus.nodes()) && tree.elsewhere(group).isEmpty();
   }
 
-  // ---- the barrier: any thread, or the loop that is given. A single node runs each task at once.
+  // ---- the barrier: call from the given loop, or otherwise from any thread. A single node runs
+  // each task immediately.
 
   public boolean isCluster() {
     return shared;
@@ -304,7 +307,7 @@ public final class RemoteNodes implements Bus.Receiver {
 
   /// Whether a route contains every subscriber in the cluster.
   public boolean isComplete(Route route, Router router) {
-    // In this order: the route may be older than what the barrier has learned.
+    // Check the barrier first, because the route may be older than what the barrier has learned.
     return barrier.knowsAllSubscribers() && router.isValid(route);
   }
 
@@ -314,7 +317,7 @@ public final class RemoteNodes implements Bus.Receiver {
     return shared && !barrier.knowsAllSubscribers();
   }
 
-  /// Runs a task on the loop when messages from all nodes reach the subscribers of this one.
+  /// Runs a task on the loop once messages from all nodes can reach this node's subscribers.
   ///
   /// @param durable whether a subscription has changed in the state
   public void afterAllKnow(boolean durable, Loop loop, Runnable task) {
@@ -325,8 +328,8 @@ public final class RemoteNodes implements Bus.Receiver {
     }
   }
 
-  /// Runs a task on the loop when what was published on other nodes has been stored and delivered
-  /// here.
+  /// Runs a task on the loop once the messages already published on other nodes have been stored
+  /// and delivered on this node.
   public void afterCatchingUp(Loop loop, Runnable task) {
     if (shared) {
       requests.get(loop.index()).catchUp(task);
@@ -335,7 +338,7 @@ public final class RemoteNodes implements Bus.Receiver {
     }
   }
 
-  /// Runs a task on the loop when the client has no session on another node any more.
+  /// Runs a task on the loop once the client no longer has a session on another node.
   public void afterRelease(String clientId, Loop loop, Runnable task) {
     if (shared) {
       requests.get(loop.index()).takeOver(clientId, task);
@@ -359,7 +362,7 @@ public final class RemoteNodes implements Bus.Receiver {
     barrier.onApplied(position);
   }
 
-  // ---- messages of QoS 1 and 2 for members of shared groups, any thread
+  // ---- QoS 1 and 2 messages for members of shared groups; any thread
 
   /// Tracks a message until the chosen node confirms it. Only remote nodes need tracking, because
   /// only they can fail while this node keeps running.

@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Batches the [Barrier] requests of one loop's clients during a turn. The clients share one
-/// request of each kind, so a reconnecting fleet costs a few frames in total rather than per
-/// device.
+/// request of each kind, so when many devices reconnect, they cost a few frames in total rather
+/// than a few frames each.
 ///
 /// Owner: the loop, which also runs the tasks. Limits: a connection has only a few pending
 /// requests.
@@ -74,7 +74,7 @@ final class TurnRequests {
       for (Runnable task : all) {
         try {
           task.run();
-        } catch (RuntimeException e) { // must not hold up the clients behind it
+        } catch (RuntimeException e) { // one failure must not block the remaining clients
           LOG.error("A client gets no response because of an internal error", e);
         }
       }

@@ -5,22 +5,24 @@ import io.relais.storage.Message;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/// Unconfirmed messages for shared group members on another node. They reach that node through the
-/// log and are kept until it confirms receipt. If it fails first, members on other nodes get them.
+/// Unconfirmed messages for shared group members on another node. The messages reach that node
+/// through the log, and are kept here until the node confirms receipt. If the node fails first,
+/// members on other nodes get the messages.
 ///
 /// Owner: any thread. Limits: [#BYTES_MAX]. If the node falls further behind, the oldest messages
-/// are forgotten here.
+/// are no longer tracked.
 public final class UnconfirmedMessages {
   private static final long BYTES_MAX = 16 << 20;
 
-  /// @param position of the command that published the message. It is the same on all nodes
-  /// @param group the shared group of which one member gets the message
+  /// @param position the log position of the command that published the message, which is the same
+  ///   on all nodes
+  /// @param group the shared group, one of whose members gets the message
   public record Entry(long position, Message message, SubscriptionFilter group) {}
 
   private final ArrayDeque<Entry> entries = new ArrayDeque<>(0);
   private long bytes;
   private long reached; // the position up to which the node has all messages
-  private boolean open = true; // the link to the node
+  private boolean open = true; // whether the link to the node is open
 
   /// @return false if there is no link to the node, so its failure would go undetected
   synchronized boolean add(Entry entry) {

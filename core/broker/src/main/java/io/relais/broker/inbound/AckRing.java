@@ -3,15 +3,16 @@ package io.relais.broker.inbound;
 import io.relais.protocol.Packet;
 import org.jspecify.annotations.Nullable;
 
-/// The acknowledgements for a publisher, in the order of its packets. If an acknowledgement waits
-/// for the store, all later acknowledgements must wait too [MQTT-4.6.0-2].
+/// A ring buffer of the acknowledgements for a publisher, in the order of its packets. If an
+/// acknowledgement waits for the store, all later acknowledgements must wait too [MQTT-4.6.0-2].
 ///
 /// Owner: the session's loop. Limits: the caller stops reading from the client at the receive
 /// maximum.
 final class AckRing {
   private static final @Nullable Packet[] NONE = {};
 
-  private @Nullable Packet[] packets = NONE; // most clients never wait for the store
+  // allocated lazily, because most clients never wait for the store
+  private @Nullable Packet[] packets = NONE;
   private long head;
   private long next;
 
@@ -23,7 +24,7 @@ final class AckRing {
     return (int) (next - head);
   }
 
-  /// Whether all acknowledgements before this one have been polled.
+  /// Whether all acknowledgements before this ticket have been polled.
   boolean isFirst(long ticket) {
     return ticket == head;
   }

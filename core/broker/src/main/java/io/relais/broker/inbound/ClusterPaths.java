@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the publisher's loop.
 public final class ClusterPaths implements PublishPaths {
-  /// A fast publisher always has messages in the log. After this many messages have used the log
-  /// only to stay in order, the publisher is paused until none of its messages are pending there.
+  /// After this many messages have used the log only to stay in order, the publisher is paused
+  /// until none of its messages are pending in the log. Without this pause, a fast publisher would
+  /// always have messages in the log.
   private static final int FOLLOWERS_MAX = 256;
 
   /// The maximum wait for a direct link, see `Barrier`.
@@ -47,7 +48,7 @@ public final class ClusterPaths implements PublishPaths {
   private final RemoteNodes remote;
   private final DirectForwarder forwarder;
   private final AppliedMessages applied;
-  private final int[] inLog = new int[3]; // by QoS
+  private final int[] inLog = new int[3]; // messages pending in the log, indexed by QoS
   private final int[] followers = new int[3];
   private long forwardsUntilMillis;
   private long stored; // a position at or after the publisher's last message in the log
@@ -73,7 +74,8 @@ public final class ClusterPaths implements PublishPaths {
     this.applied = applied;
   }
 
-  /// Messages of the client's earlier connections may be in the log.
+  /// Starts at the current log position, because messages from the client's earlier connections may
+  /// be in the log.
   @Override
   public void open() {
     stored = remote.applied();
@@ -89,7 +91,7 @@ public final class ClusterPaths implements PublishPaths {
     if (message.qos() == 0) {
       return message.retain() && loop.nowMillis() < forwardsUntilMillis;
     }
-    // Decided only here, because other threads change the inputs of this decision.
+    // Decide this only once, here, because other threads change the inputs of the decision.
     boolean isDirect =
         message.qos() == 1
             && isComplete
@@ -151,7 +153,7 @@ public final class ClusterPaths implements PublishPaths {
   @Override
   public boolean wouldOvertakeWrites(Delivery message, Route route) {
     if (message.qos() > 0 || message.retain() || inLog[0] > 0) {
-      return false; // QoS 0 that takes the log stays in order
+      return false; // QoS 0 messages that go through the log stay in order
     }
     return (inLog[1] + inLog[2] > 0 && route.hasListeners())
         || (unconfirmedForwards > 0 && route.hasOtherNodes());
@@ -183,7 +185,7 @@ public final class ClusterPaths implements PublishPaths {
       followers[qos] = 0;
     } else if (!needsOtherNodes && inLog[qos] == 0
         || qos == 0 && store.silentMillis() >= Store.SILENCE_MILLIS_MAX) {
-      // Without a majority, QoS 0 keeps flowing.
+      // QoS 0 messages keep flowing even without a majority.
       if (route.hasOtherNodes()) {
         forwardsUntilMillis = loop.nowMillis() + FORWARDING_MILLIS;
         distributor.sendBehind(stored);
@@ -194,7 +196,7 @@ public final class ClusterPaths implements PublishPaths {
       connection.pause(PauseReason.ORDER);
     }
     if (inLog[qos]++ == 0) {
-      distributor.flush(); // earlier messages for other loops leave first
+      distributor.flush(); // send the earlier messages for other loops first
     }
     return true;
   }
@@ -272,14 +274,15 @@ public final class ClusterPaths implements PublishPaths {
     return AckLevel.of(store);
   }
 
-  /// A message from the log has been applied and delivered on this node.
+  /// Called when a message from the log has been applied and delivered on this node.
   private void onPassed(int qos) {
     if (--inLog[qos] > 0 || followers[qos] < FOLLOWERS_MAX) {
       return;
     }
     followers[qos] = 0;
     if (qos == 1) {
-      remote.afterCatchingUp(loop, this::stopWaiting); // other nodes report what they applied
+      // so that other nodes report the position that they have applied
+      remote.afterCatchingUp(loop, this::stopWaiting);
     } else {
       stopWaiting();
     }

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The message is always in the loop's [Delivery], even if it had to wait for the access rules.
 ///
-/// Owner: the session's loop. Limits: those of [PublishedTopics] and [PublishAcks].
+/// Owner: the session's loop. Limits: see [PublishedTopics] and [PublishAcks].
 public final class Inbound {
 
   private final SessionStatus session;
@@ -55,8 +55,9 @@ public final class Inbound {
   private final PublishedTopics topics;
   private final PublishAcks acks;
 
-  private @Nullable AckLevel asked; // the level that the current PUBLISH requested
-  private @Nullable Route allowed; // the last authorized route, with the QoS and flag below
+  private @Nullable AckLevel asked; // the acknowledgement level that the current PUBLISH requested
+  // the last authorized route; the next two fields hold the authorized QoS and retain flag
+  private @Nullable Route allowed;
   private int allowedQos;
   private boolean allowedRetain;
   private boolean mayRetain; // whether a copier may retain its copy of the current message
@@ -94,7 +95,7 @@ public final class Inbound {
     paths.open();
   }
 
-  /// The connection has ended.
+  /// Called when the connection has ended.
   ///
   /// @param onDone see [PublishPaths#end]
   public void end(Runnable onDone) {
@@ -102,19 +103,20 @@ public final class Inbound {
     paths.end(onDone);
   }
 
-  /// The access rules may have changed.
+  /// Called when the access rules may have changed.
   public void onPolicy() {
     assert loop.inEventLoop();
     allowed = null;
   }
 
-  /// The rewrite rules or the client's name have changed.
+  /// Called when the rewrite rules or the client's name have changed.
   public void onRewrites() {
     assert loop.inEventLoop();
     topics.onRewrites();
   }
 
-  /// Null until the client publishes. Any thread.
+  /// Returns the client's traffic statistics, or null if the client has not published yet. May be
+  /// called from any thread.
   public @Nullable Traffic traffic() {
     PublishObserver existing = observer;
     return existing == null ? null : existing.traffic();
@@ -132,7 +134,7 @@ public final class Inbound {
     return !acks.isEmpty();
   }
 
-  /// The cluster has had no majority for some seconds.
+  /// Called when the cluster has had no majority for several seconds.
   public void onSilentStore() {
     assert loop.inEventLoop();
     paths.onSilentStore();
@@ -187,7 +189,8 @@ public final class Inbound {
     delivery.end();
   }
 
-  /// The packet was admitted before its topic was known.
+  /// Checks the memory for a huge packet again. The packet was admitted before its topic, and so
+  /// the number of stored copies, was known.
   private boolean admitHuge(PublishView view, Route route, int payloadBytes) {
     int copies = distributor.router().storedCopies(route, view.retain());
     return copies <= 1 || connection.admitHugePacket(payloadBytes, view.array().length, copies);
@@ -227,7 +230,7 @@ public final class Inbound {
     }
   }
 
-  /// When the message expires; 0: never.
+  /// Returns the time at which the message expires, or 0 if it never expires.
   private long expiry(PublishView view) {
     long seconds = view.messageExpirySeconds();
     // A message with expiry 0 is not stored, but connected subscribers still get it.
@@ -236,10 +239,10 @@ public final class Inbound {
 
   // ---- messages that are too large
 
-  /// Refuses a PUBLISH that exceeds the packet size, and whose payload was not received.
+  /// Refuses a PUBLISH that exceeds the maximum packet size, without receiving its payload.
   ///
   /// @param start the fields before the payload
-  /// @param detail null: the payload alone exceeds its limit
+  /// @param detail the explanation, or null if the payload alone exceeds its limit
   /// @return the error that ends the connection
   public MalformedPacket refuseUnread(
       PublishView start, int payloadBytes, @Nullable String detail) {
@@ -249,7 +252,7 @@ public final class Inbound {
         start, payloadBytes, detail == null ? payloadTooLarge(payloadBytes) : detail);
   }
 
-  /// The same if not even the topic could be read.
+  /// Refuses an oversized PUBLISH when not even its topic could be read.
   ///
   /// @param header the first byte of the packet
   public MalformedPacket refuseUnread(byte header, int packetBytes, String detail) {

@@ -21,17 +21,17 @@ import org.jspecify.annotations.Nullable;
 /// Sends a publisher's acknowledgements in the order of its packets, and tracks its unfinished QoS
 /// 2 messages.
 ///
-/// Owner: the session's loop. Limits: the receive maximum. 3.x clients are not told this limit, and
-/// some MQTT 5 clients ignore it, so the broker stops reading if more acknowledgements wait for the
-/// store. Reading also stops if that many messages were acknowledged early and still await the
-/// store's response.
+/// Owner: the session's loop. Limits: the receive maximum. MQTT 3.x clients are not told this
+/// limit, and some MQTT 5 clients ignore it, so the broker stops reading if more acknowledgements
+/// than that are waiting for the store. Reading also stops if that many messages were acknowledged
+/// early and still await the store's response.
 final class PublishAcks {
-  /// The acknowledgement for a message that was sent to the store.
+  /// The pending acknowledgement for a message that was sent to the store.
   ///
-  /// @param ticket its position in the [AckRing]; [#NO_TICKET] if it does not wait for the store
+  /// @param ticket its position in the [AckRing], or [#NO_TICKET] if it does not wait for the store
   /// @param asked the level that the client requested, or null
   /// @param survives whether the message itself is stored
-  /// @param sinceNanos when the client started to wait; 0: not measured
+  /// @param sinceNanos when the client started to wait, or 0 if the wait is not measured
   /// @param trace the message's trace, or null if it is not traced
   record Owed(
       int qos,
@@ -59,10 +59,13 @@ final class PublishAcks {
   private final ProtocolVersion version;
   private final boolean v5;
   private final AckRing waiting = new AckRing();
-  private final BitSet openIds = new BitSet(); // QoS 2, between PUBLISH and PUBCOMP
-  private @Nullable String undecided; // the reason to close after the pending acks
-  private @Nullable Refusal refusal; // the first one, if it waits for earlier acks
-  private int unreleased; // QoS 2 messages of this connection
+  // packet IDs of QoS 2 messages between PUBLISH and PUBCOMP
+  private final BitSet openIds = new BitSet();
+  // if set, the reason for closing the connection after the pending acks are sent
+  private @Nullable String undecided;
+  // the earliest refusal that is waiting for earlier acks to be sent
+  private @Nullable Refusal refusal;
+  private int unreleased; // the number of this connection's QoS 2 messages that await PUBREL
   private int ahead; // messages acknowledged early that still await the store's response
 
   PublishAcks(SessionStatus session, ConnectionControl connection, int receiveMaximum) {
@@ -92,13 +95,13 @@ final class PublishAcks {
     return waiting.isEmpty();
   }
 
-  /// Whether unreleased QoS 2 messages fill the receive maximum. Pausing the client would not help,
-  /// because their PUBREL packets would have to be read.
+  /// Whether the number of unreleased QoS 2 messages has reached the receive maximum. Pausing the
+  /// client would not help, because its PUBREL packets must still be read.
   boolean isFullOfUnreleased() {
     return unreleased >= receiveMaximum;
   }
 
-  /// A QoS 2 message was accepted.
+  /// Records that a QoS 2 message was accepted.
   void begin(int packetId) {
     openIds.set(packetId);
     unreleased++;
@@ -140,8 +143,8 @@ final class PublishAcks {
     send(new Packet.Pubrec(packetId, ReasonCode.SUCCESS, levelProperties));
   }
 
-  /// Refuses a message. MQTT 5.0 tells the client why. 3.x cannot, so the client gets a normal
-  /// acknowledgement. [v3:MQTT-3.3.5-2]
+  /// Refuses a message. An MQTT 5.0 client is told the reason. MQTT 3.x cannot report errors, so a
+  /// 3.x client gets a normal acknowledgement. [v3:MQTT-3.3.5-2]
   void refuse(int qos, int packetId, ReasonCode reason, String detail) {
     if (qos == 0) {
       return;
@@ -154,8 +157,8 @@ final class PublishAcks {
     send(ack(qos, packetId, reason, properties)); // [MQTT-4.3.3-9]
   }
 
-  /// Ends the connection when the earlier messages are acknowledged, so that the client does not
-  /// resend them.
+  /// Ends the connection after the earlier messages have been acknowledged, so that the client does
+  /// not resend them.
   void closeUndecided(String detail) {
     undecided = detail;
     connection.pause(PauseReason.ANSWER);
@@ -198,7 +201,7 @@ final class PublishAcks {
     acknowledge(owed.qos(), owed.packetId(), reason, owed.asked(), owed.trace());
   }
 
-  /// The store has responded for a message that was already acknowledged.
+  /// Called when the store has responded for a message that was already acknowledged.
   void onCaughtUp() {
     ahead--;
     if (session.isOpen()) {

@@ -45,7 +45,7 @@ final class PublishObserver {
     this.devices = devices;
   }
 
-  /// Any thread.
+  /// May be called from any thread.
   Traffic traffic() {
     return traffic;
   }
@@ -56,7 +56,8 @@ final class PublishObserver {
     traffic.onMessage(loop.nowMillis(), payloadBytes);
   }
 
-  /// The access rules and interceptors have allowed the message. Its route may still refuse it.
+  /// Called when the access rules and interceptors have allowed the message. Its route may still
+  /// refuse it.
   ///
   /// @param mayRetain see [MessageCopier#copy]
   void onAllowed(Delivery message, Route route, int packetId, boolean mayRetain) {
@@ -81,8 +82,8 @@ final class PublishObserver {
     }
   }
 
-  /// For a tenant at its `stored-bytes` limit, the copy is neither retained nor queued. An empty
-  /// message can still delete an earlier copy.
+  /// Stores a copy of the message. For a tenant at its `stored-bytes` limit, the copy is neither
+  /// retained nor queued, but an empty message can still delete an earlier copy.
   private void storeCopy(MessageCopier copier, Message original, boolean mayRetain) {
     Tenant tenant = session.tenant();
     if (tenant != null && tenant.isFull()) {
@@ -101,7 +102,8 @@ final class PublishObserver {
   /// @param route null if the topic is unknown
   void onTooLarge(TracedPublish publish, @Nullable Route route, String detail) {
     tracing.tooLarge(session, publish, route, detail);
-    traffic.allowRefusal(); // it ends the connection, so it matters more than an earlier refusal
+    // this refusal ends the connection, so it matters more than an earlier one
+    traffic.allowRefusal();
     onRefused(publish.topic(), ReasonCode.PACKET_TOO_LARGE, detail);
   }
 
@@ -124,7 +126,7 @@ final class PublishObserver {
     }
   }
 
-  /// The message has been submitted to the store.
+  /// Called when the message has been submitted to the store.
   void onSubmitted(Route route, @Nullable MessageTrace trace) {
     tracing.queues(route, trace);
   }

@@ -11,18 +11,19 @@ import io.relais.storage.Outcome;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// How the messages of one publisher reach subscribers: directly, or through the store. Keeps the
-/// messages in order across the two paths. This is all that [Inbound] does differently on a single
-/// node ([SingleNodePaths]) and in a cluster ([ClusterPaths]).
+/// Decides how the messages of one publisher reach subscribers: directly, or through the store.
+/// Keeps the messages in order across the two paths. This interface covers everything that
+/// [Inbound] does differently on a single node ([SingleNodePaths]) and in a cluster
+/// ([ClusterPaths]).
 ///
 /// Owner: the publisher's loop.
 public interface PublishPaths {
-  /// The store has given the session to this connection.
+  /// Called when the store has given the session to this connection.
   void open();
 
-  /// The connection has ended.
+  /// Called when the connection has ended.
   ///
-  /// @param onDone runs when none of the publisher's messages can need the store any more
+  /// @param onDone runs once none of the publisher's messages can still need the store
   void end(Runnable onDone);
 
   /// Whether a message must wait for [#afterForwarding].
@@ -34,11 +35,12 @@ public interface PublishPaths {
   /// Until then, the publisher is paused.
   void afterForwarding(int qos, Runnable task);
 
-  /// Whether a subscriber could get a message before earlier ones of a higher QoS, which still wait
-  /// for the store or for other nodes.
+  /// Whether a subscriber could get this message before earlier messages of a higher QoS that are
+  /// still waiting for the store or for other nodes.
   boolean wouldOvertakeWrites(Delivery message, Route route);
 
-  /// Whether QoS 1 or 2 messages of the publisher wait for the store or for other nodes.
+  /// Whether any of the publisher's QoS 1 or 2 messages are waiting for the store or for other
+  /// nodes.
   boolean hasWrites();
 
   /// Sets the one observer that runs whenever [#hasWrites] may have become false.
@@ -47,8 +49,8 @@ public interface PublishPaths {
   /// Whether the route has all subscribers that a message of this QoS must reach.
   boolean isComplete(int qos, Route route);
 
-  /// Chooses the path of the loop's current message. If the message must wait for the store or for
-  /// other nodes, call [#append] next.
+  /// Chooses the path of the loop's current message. Returns true if the message must wait for the
+  /// store or for other nodes, in which case the caller must call [#append] next.
   ///
   /// @param mustStore whether the store has to keep the message or its packet ID
   /// @param isComplete the result of [#isComplete]
@@ -56,7 +58,7 @@ public interface PublishPaths {
 
   /// Submits the loop's current message, and ensures that connected subscribers get it.
   ///
-  /// @param onOutcome gets the outcome
+  /// @param onOutcome receives the outcome
   void append(
       Command.Append append,
       Lane.@Nullable Series series,
@@ -65,9 +67,9 @@ public interface PublishPaths {
       @Nullable MessageTrace trace,
       Consumer<Outcome> onOutcome);
 
-  /// The cluster has had no majority for some seconds.
+  /// Called when the cluster has had no majority for several seconds.
   void onSilentStore();
 
-  /// The level that a message reaches if the store keeps it.
+  /// Returns the acknowledgement level that a message reaches if the store keeps it.
   AckLevel storedLevel();
 }

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// Finds the route for each message of a client. It resolves topic aliases and applies rewrite
 /// rules.
 ///
-/// Owner: the session's loop. Limits: [BrokerSettings.Limits#topicAlias] aliases. Long topics of
-/// aliases count against the loop's [LongNames], up to [#LONG_ALIASES_BYTES_MAX] for each client.
+/// Owner: the session's loop. Limits: [BrokerSettings.Limits#topicAlias] aliases. Aliases for long
+/// topics count against the loop's [LongNames], up to [#LONG_ALIASES_BYTES_MAX] per client.
 public final class PublishedTopics {
   private static final long LONG_ALIASES_BYTES_MAX = 64 * 1024;
 
@@ -32,7 +32,7 @@ public final class PublishedTopics {
   private final LongNames longAliases;
   private byte @Nullable [] @Nullable [] aliases;
   private @Nullable Route last;
-  private @Nullable Rewriter rewriter; // null: no topic is rewritten
+  private @Nullable Rewriter rewriter; // null if no topics need rewriting
   private boolean rewritten;
   private @Nullable String refusal;
 
@@ -50,13 +50,13 @@ public final class PublishedTopics {
     onRewrites();
   }
 
-  /// The connection has ended.
+  /// Called when the connection has ended.
   void end() {
     aliases = null;
     longAliases.giveBackAll();
   }
 
-  /// The rewrite rules or the client's name have changed.
+  /// Called when the rewrite rules or the client's name have changed.
   void onRewrites() {
     Rewrites rules = rewrites.now();
     rewriter =

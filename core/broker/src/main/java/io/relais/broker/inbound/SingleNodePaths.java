@@ -14,15 +14,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The paths of one publisher on a single node. Connected subscribers get a message immediately,
-/// even if it goes to the store. Only QoS 2 waits for the store, which finds duplicates. It is then
-/// delivered in the order of the store, see [AppliedMessages].
+/// even if it also goes to the store. Only a QoS 2 message waits for the store, which detects
+/// duplicates. Such a message is then delivered in the store's order, see [AppliedMessages].
 ///
 /// Owner: the publisher's loop.
 public final class SingleNodePaths implements PublishPaths {
   private final Distributor distributor;
   private final AppliedMessages applied;
   private final AckLevel storedLevel;
-  private final int[] inTransit = new int[3]; // messages in flight to the store, by QoS
+  private final int[] inTransit = new int[3]; // messages in flight to the store, indexed by QoS
   private Runnable writeObserver = () -> {};
 
   public SingleNodePaths(Distributor distributor, AppliedMessages applied, AckLevel storedLevel) {

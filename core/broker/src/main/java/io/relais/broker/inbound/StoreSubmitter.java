@@ -92,7 +92,7 @@ final class StoreSubmitter {
   /// Sends a delayed message to the store, which publishes it later.
   void delay(Delivery delivery, Route route, DelayedTopic delayed, Owed owed) {
     long delayMillis = delayed.seconds() * 1000;
-    // The expiry starts when the message is published.
+    // The expiry interval starts only when the message is published, after the delay.
     Message message = delivery.message().delayed(delayed.topic(), delayMillis);
     if (refuseIfTenantIsFull(message, route, owed)) {
       return;
@@ -141,7 +141,8 @@ final class StoreSubmitter {
     }
   }
 
-  /// A full tenant can still delete its retained messages, but not fill its queues that way.
+  /// Whether the message deletes a retained message. A tenant at its storage quota can still delete
+  /// its retained messages, but cannot use deletions to fill its queues.
   private static boolean isDeletion(Message message, Route route, Tenant tenant) {
     return message.retain()
         && message.payload().length == 0
@@ -149,8 +150,9 @@ final class StoreSubmitter {
         && (!route.isDurable(message.qos()) || tenant.hasReserveLeft());
   }
 
-  /// A 3.x client learns of a refusal only by losing its connection. The client then resends the
-  /// refused message and all later messages.
+  /// Returns the series for an MQTT 3.x message whose acknowledgement waits for the store, and null
+  /// otherwise. A 3.x client learns of a refusal only by losing its connection, and then resends
+  /// the refused message and all later messages.
   private Lane.@Nullable Series series(Owed owed) {
     if (v5 || owed.qos() == 0 || owed.isAhead()) {
       return null;
@@ -161,7 +163,8 @@ final class StoreSubmitter {
     return series;
   }
 
-  /// The packet ID that the store must remember until PUBREL arrives; 0: none.
+  /// Returns the packet ID that the store must remember until PUBREL arrives, or 0 if there is
+  /// none.
   private int trackedId(Owed owed) {
     return persistent && owed.qos() == 2 ? owed.packetId() : 0;
   }
@@ -218,7 +221,8 @@ final class StoreSubmitter {
     }
   }
 
-  /// The acknowledgement level that was reached, if the client requested a level.
+  /// Returns the properties that report which acknowledgement level was reached, if the client
+  /// requested a level.
   private Properties level(Owed owed, Outcome.Appended appended) {
     if (owed.asked() == null) {
       return Properties.NONE;

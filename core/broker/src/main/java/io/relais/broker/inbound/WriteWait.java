@@ -7,14 +7,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Holds back a message that would overtake earlier messages of the same publisher that have a
+/// Holds back a message that would overtake earlier messages from the same publisher that have a
 /// higher QoS and are still being written to the store. The publisher is paused meanwhile, so its
 /// later packets stay in order too.
 ///
-/// MQTT does not require this order, so it must not cost much. A message waits for at most
+/// MQTT does not require this order, so keeping it must be cheap. A message waits for at most
 /// [#WAIT_MILLIS_MAX]. A publisher that alternates between QoS levels at full speed would get only
 /// one message into each write, so waits that delay further writes may take only a small share of
-/// its time.
+/// the publisher's time.
 ///
 /// Owner: the publisher's loop. Limits: one message.
 final class WriteWait {
@@ -23,7 +23,8 @@ final class WriteWait {
   /// Waits that delay further writes may take at most `1 / TIME_SHARE` of the publisher's time.
   private static final long TIME_SHARE = 20;
 
-  /// A publisher that has not used its share for a while may use this much at once.
+  /// The burst allowance: a publisher that has not used its share for a while may wait this long in
+  /// total before the share applies.
   private static final long BURST_MILLIS = 250;
 
   private record Held(Runnable publish, Future<?> timeout, long sinceMillis) {}

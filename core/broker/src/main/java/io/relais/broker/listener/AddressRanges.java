@@ -16,7 +16,7 @@ final class AddressRanges {
     this.ranges = ranges;
   }
 
-  /// @throws IllegalArgumentException if a text is invalid. The message says why
+  /// @throws IllegalArgumentException if a string is not a valid range. The message says why
   static AddressRanges parse(List<String> rangeStrings) {
     return new AddressRanges(rangeStrings.stream().map(AddressRange::parse).toList());
   }

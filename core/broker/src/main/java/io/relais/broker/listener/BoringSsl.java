@@ -27,12 +27,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The native TLS of a listener, which is cheaper than that of the JDK but knows less.
+/// A listener's native TLS implementation, which is faster than the JDK's but supports fewer
+/// features.
 ///
-/// The keys of TLS 1.3 tickets follow from the private key, the certificate and the day. So all
-/// nodes with that key resume each other's sessions. TLS 1.2 has a context of its own with random
-/// keys: its tickets contain the secret of the connection, so a stolen private key would open all
-/// recorded traffic.
+/// The keys for TLS 1.3 session tickets are derived from the private key, the certificate and the
+/// current day, so all nodes with that private key can resume each other's sessions. TLS 1.2 uses a
+/// separate context with random keys: its tickets contain the connection's secret, so with derived
+/// keys a stolen private key would decrypt all recorded traffic.
 ///
 /// Owner: the thread of [TlsIdentity]. Any thread may use the engines.
 final class BoringSsl {
@@ -40,11 +41,11 @@ final class BoringSsl {
   private static final String TLS_13 = "TLSv1.3";
   private static final long DAY_SECONDS = Duration.ofDays(1).toSeconds();
 
-  /// A ticket is valid only in a context with the same ID. Netty gives each context its own, but
-  /// all nodes need the same. This is the ID that nodes up to version 1.2 use.
+  /// The session ID context for all nodes. A ticket is valid only in a context with the same ID,
+  /// and Netty would give each context its own ID. Nodes up to version 1.2 use this value.
   private static final byte[] SHARED_CONTEXT_ID = "netty".getBytes(StandardCharsets.US_ASCII);
 
-  /// BoringSSL always offers these.
+  /// The TLS 1.3 cipher suites, which BoringSSL always offers.
   private static final List<String> SUITES_OF_TLS_13 =
       List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
@@ -71,9 +72,9 @@ final class BoringSsl {
         sharedSessions = sessions;
         rotateTicketKeys(now);
       }
-      // Without a suite of TLS 1.2, BoringSSL would offer its own choice.
+      // If no TLS 1.2 cipher suite is configured, BoringSSL would offer its default suites.
       if (settings.versions().contains("TLSv1.2") && !SUITES_OF_TLS_13.containsAll(known)) {
-        // With all versions, so that no client is talked down to TLS 1.2.
+        // Enable all configured versions, so that no client can be downgraded to TLS 1.2.
         SslContext tls12Context = context(known, settings.versions());
         engines.add(tls12Context::newHandler);
         ((OpenSslSessionContext) tls12Context.sessionContext()).setTicketKeys();
@@ -102,7 +103,7 @@ final class BoringSsl {
   private SslContext context(List<String> suites, List<String> versions) throws IOException {
     return SslContextBuilder.forServer(identity.key(), identity.chain())
         .sslProvider(SslProvider.OPENSSL)
-        .trustManager(Trust.factory(List.of())) // the default would read all authorities
+        .trustManager(Trust.factory(List.of())) // the default would load all of the system's CAs
         .option(OpenSslContextOption.USE_TASKS, false)
         .ciphers(suites)
         .protocols(versions)
@@ -110,7 +111,8 @@ final class BoringSsl {
         .build();
   }
 
-  /// A client sends a key for the curve that it prefers. Another curve would cost a round trip.
+  /// Makes the handshake follow the client's order of preference. A client sends a key share for
+  /// its preferred curve, so choosing another curve would cost a round trip.
   private static SslHandler withClientsOrder(SslHandler tls) {
     var parameters = new SSLParameters();
     parameters.setUseCipherSuitesOrder(false);
@@ -118,12 +120,14 @@ final class BoringSsl {
     return tls;
   }
 
-  /// In the order in which to try them. Empty if BoringSSL cannot serve this listener.
+  /// Returns the engines in the order in which to try them. The list is empty if BoringSSL cannot
+  /// serve this listener.
   List<ServerHello.Engine> engines() {
     return engines;
   }
 
-  /// The first key makes new tickets. They last two days, and another node's clock may be ahead.
+  /// Installs the ticket keys for the current day. The first key encrypts new tickets. The other
+  /// keys are needed because tickets last two days and another node's clock may be ahead.
   void rotateTicketKeys(Instant now) {
     long today = now.getEpochSecond() / DAY_SECONDS;
     if (sharedSessions != null && today != day) {

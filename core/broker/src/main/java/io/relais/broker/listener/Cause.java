@@ -7,10 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Why a client could not connect, and what to do about it. Neither quotes what the client has
-/// sent, which may be a password.
+/// Why a client could not connect, and advice on how to fix the problem. Neither string quotes what
+/// the client has sent, because that may be a password.
 ///
-/// @param clientId null: not known
+/// @param clientId the client ID, or null if it is unknown
 public record Cause(String why, String advice, @Nullable String clientId) {
   static final Cause FULL = new Cause("the listener is full", "Raise its max-connections.");
   static final Cause TOO_FAST =
@@ -52,7 +52,7 @@ public record Cause(String why, String advice, @Nullable String clientId) {
   private static final int CONNECT = 0x10;
   private static final int START_BYTES = 1_024;
 
-  /// What a connection begins with.
+  /// The protocol that a connection starts with.
   public enum Protocol {
     MQTT("plain MQTT"),
     TLS("TLS"),
@@ -70,7 +70,7 @@ public record Cause(String why, String advice, @Nullable String clientId) {
     this(reason, advice, null);
   }
 
-  /// Both in one text.
+  /// Returns the reason and the advice as one string.
   public String text() {
     return why + ". " + advice;
   }
@@ -82,7 +82,8 @@ public record Cause(String why, String advice, @Nullable String clientId) {
     return ofOtherProtocol(expected, start, 0, start.length);
   }
 
-  /// @return null unless the first bytes of a client belong to another known protocol
+  /// Returns a cause if the client's first bytes belong to a known protocol other than the expected
+  /// one, and null otherwise.
   public static @Nullable Cause ofOtherProtocol(Protocol expected, byte[] array, int at, int end) {
     Protocol detected = protocol(array, at, end);
     if (detected == null || detected == expected) {

@@ -8,19 +8,20 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import org.jspecify.annotations.Nullable;
 
-/// Collects the first record of a TLS client, and waits for its turn and for the [ServerHello].
-/// Meanwhile it goes on reading, to notice a client that gives up.
+/// Collects the first record from a TLS client, then waits for the client's turn in the [TlsQueue]
+/// and for the [ServerHello]. It keeps reading meanwhile, so that it notices if the client
+/// disconnects.
 ///
 /// Owner: the channel's loop. Limits: [#BYTES_MAX].
 final class ClientHello extends ChannelInboundHandlerAdapter {
-  /// The JDK takes a ClientHello of 32 KiB.
+  /// The maximum number of buffered bytes. The JDK accepts a ClientHello of up to 32 KiB.
   private static final int BYTES_MAX = 40 * 1024;
 
   private final Handshake handshake;
   private final TlsContexts identity;
   private final TlsQueue queue;
   private final ByteBuf bytes = Unpooled.buffer(0, BYTES_MAX);
-  private @Nullable Runnable turn; // once the record is whole
+  private @Nullable Runnable turn; // set when the record is complete
   private boolean hadTurn;
 
   ClientHello(Handshake handshake, TlsContexts identity, TlsQueue queue) {
@@ -61,7 +62,8 @@ final class ClientHello extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// @param answer null: the JDK reads all from the start, and tells the client what is wrong
+  /// @param answer the precomputed response, or null to let the JDK's engine read the input from
+  ///   the start and report any error to the client
   private void onAnswer(ChannelHandlerContext ctx, @Nullable ServerHello answer) {
     if (!ctx.channel().isActive()) {
       if (answer != null) {
@@ -70,7 +72,7 @@ final class ClientHello extends ChannelInboundHandlerAdapter {
       return;
     }
     SslHandler tls = answer == null ? identity.context().newHandler(ctx.alloc()) : answer.tls();
-    tls.setHandshakeTimeoutMillis(0); // the deadline holds for all steps
+    tls.setHandshakeTimeoutMillis(0); // the Handshake's own deadline covers all steps
     ctx.pipeline().addLast(new PlainAlert(handshake), tls, new TlsGate(handshake, identity));
     if (answer != null) {
       bytes.skipBytes(HelloRecord.length(bytes));

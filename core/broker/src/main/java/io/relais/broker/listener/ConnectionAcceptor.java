@@ -20,13 +20,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Handles accepted connections of a listener. It counts them, refuses those above the limits, and
-/// pauses if the system cannot accept more, or while [#WAITING_MAX] clients wait for their TLS
-/// handshake. Refused connections are closed properly, see [LingeringClose]. If there are more than
-/// [#FAREWELLS_MAX] of these, further ones are closed at once.
+/// Handles the connections that a listener accepts. It counts them, and refuses connections above
+/// the limits. It pauses accepting if the system cannot accept more, or while [#WAITING_MAX]
+/// clients are waiting for their TLS handshake. Refused connections are closed gracefully, see
+/// [LingeringClose]. If [#LINGERING_MAX] of them are already closing, further ones are closed
+/// immediately.
 ///
-/// Owner: the acceptor's loop. All loops change the numbers of open and waiting connections.
-@ChannelHandler.Sharable // by the sockets of one listener
+/// Owner: the acceptor's loop. All loops update the numbers of open and waiting connections.
+@ChannelHandler.Sharable // shared by the server sockets of one listener
 final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionAcceptor.class);
 
@@ -38,7 +39,7 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
   static final long PAUSE_MILLIS = 500;
   private static final int FAREWELLS_MAX = 256;
 
-  /// The current limits. Only the acceptor uses the bucket.
+  /// The current limits. Only the acceptor's loop uses the token bucket.
   private record Terms(ListenerSettings settings, @Nullable TokenBucket rate) {}
 
   private volatile Terms terms;
@@ -66,7 +67,7 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
     return new Terms(settings, perSecond == 0 ? null : TokenBucket.perSecond(clock, perSecond));
   }
 
-  /// Changes the limits for new connections. Any thread.
+  /// Changes the limits for new connections. May be called from any thread.
   void change(ListenerSettings settings) {
     terms = terms(settings);
   }
@@ -86,7 +87,7 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
     sockets.remove(ctx);
   }
 
-  /// Counts the clients that wait in a [TlsQueue]. Any thread.
+  /// Adjusts the number of clients that are waiting in a [TlsQueue]. May be called from any thread.
   void addWaiting(int change) {
     int before = waiting.getAndAdd(change);
     if ((before < WAITING_MAX) != (before + change < WAITING_MAX)) {
@@ -94,7 +95,8 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Any thread.
+  /// Re-evaluates whether each server socket should accept connections or pause. May be called from
+  /// any thread.
   void reconsider() {
     sockets.forEach(socket -> socket.executor().execute(() -> acceptOrPause(socket)));
   }
@@ -139,8 +141,8 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
     ctx.fireChannelRead(accepted);
   }
 
-  /// If the system cannot accept a connection, it stays in the queue, and the next attempt would
-  /// come at once.
+  /// Pauses accepting after an error. A connection that the system cannot accept stays in the
+  /// accept queue, so without a pause the next attempt would follow immediately.
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
     counters.count(Refusal.ACCEPT);

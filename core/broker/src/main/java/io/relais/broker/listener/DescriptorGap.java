@@ -5,14 +5,14 @@ import io.netty.channel.unix.FileDescriptor;
 import io.netty.channel.unix.UnixChannel;
 import java.io.IOException;
 
-/// Makes sure that every 64th file descriptor is not a connection.
+/// Ensures that every 64th file descriptor is not a connection.
 ///
-/// Netty finds a connection by its file descriptor, in a hash table. Neighboring descriptors are
-/// next to each other in this table. To remove one, Netty visits all that follow, up to the next
-/// gap. With only one loop there were no gaps, and when 100,000 connections closed at once, each
-/// took .3 ms.
+/// Netty looks up a connection by its file descriptor in a hash table, where consecutive
+/// descriptors occupy adjacent slots. To remove an entry, Netty visits all following entries up to
+/// the next empty slot. With a single loop and no gaps, closing 100,000 connections at once takes
+/// 0.3 ms per connection.
 ///
-/// Limits: one descriptor for 63 connections, until the process ends.
+/// Limits: one descriptor per 63 connections, held until the process exits.
 final class DescriptorGap {
   private static final int DISTANCE = 64;
 
@@ -28,10 +28,10 @@ final class DescriptorGap {
     try {
       FileDescriptor lowestFree = FileDescriptor.from("/dev/null");
       if (lowestFree.intValue() != descriptor) {
-        lowestFree.close(); // the gap is there, or the number is taken
+        lowestFree.close(); // the gap already exists, or the descriptor number is in use
       }
     } catch (IOException e) {
-      // None is left: connections need them more.
+      // No descriptor is free, and connections need them more than the gap does.
     }
   }
 }

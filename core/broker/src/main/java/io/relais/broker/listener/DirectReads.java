@@ -17,9 +17,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// Wraps the epoll handler of an event loop, and reads from plain connections without the Netty
-/// channel. The channel would take a buffer from a pool and walk its pipeline three times, which
-/// costs more than handling a small packet. Everything else is left to the channel: TLS, WebSocket,
-/// handshakes, paused connections, errors and the end of the input.
+/// channel. The channel would take a buffer from a pool and traverse its pipeline three times,
+/// which costs more than handling a small packet. Everything else is left to the channel: TLS,
+/// WebSocket, handshakes, paused connections, errors and the end of the input.
 ///
 /// Owner: the event loop. Limits: [#READS_MAX] reads of up to [#READ_BYTES_MAX] per connection and
 /// turn, as in Netty.
@@ -27,12 +27,13 @@ public final class DirectReads implements IoHandler {
   private static final int READS_MAX = 16;
   private static final int READ_BYTES_MAX = 64 * 1024;
 
-  /// Reads grow with a client's input, because a connection that pauses keeps the rest of its read.
+  /// The size of a connection's first read. Reads start small and grow with the client's input,
+  /// because a connection that pauses has to buffer the rest of its read.
   private static final int FIRST_READ_BYTES = 2 * 1024;
 
   /// A channel handler that gets its input directly while it is the first one in its pipeline.
   public interface Reader {
-    /// Must be false while the channel's `autoRead` is off.
+    /// Whether the handler accepts input now. Must be false while the channel's `autoRead` is off.
     boolean isReading();
 
     /// Replaces `channelRead`. The buffer is valid only during this call, and must not be released.
@@ -120,7 +121,8 @@ public final class DirectReads implements IoHandler {
       }
     }
 
-    /// After the socket has closed, its file descriptor may already belong to another client.
+    /// Checks that the socket is still open, because after a close its file descriptor may already
+    /// belong to another client.
     private boolean mayRead(Reader direct) {
       return socket.isOpen() && direct.isReading();
     }
@@ -131,7 +133,8 @@ public final class DirectReads implements IoHandler {
         if (bytes > 0) {
           direct.onInput(buffer.setIndex(0, bytes));
         } else if (bytes < 0) {
-          reader = null; // epoll reports the end of the input again, for the channel
+          // epoll reports the end of the input again, and the channel then handles it
+          reader = null;
         }
         if (bytes < readBytes) {
           break;

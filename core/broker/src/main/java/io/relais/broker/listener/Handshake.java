@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Prepares a connection until MQTT can begin. The steps are [#begin], [#proxied], [#secured] and
-/// [#upgraded]. Each adds the handler of the next step, or skips it if the listener does not need
-/// it. At the end, the connection handler is added.
+/// Prepares a connection up to the point where MQTT can begin. The steps are [#begin], [#proxied],
+/// [#secured] and [#upgraded]. Each step adds the handler for the next step, or skips that step if
+/// the listener does not need it. Finally, the connection handler is added.
 ///
-/// Owner: the channel's loop. Limits: the connect timeout of the listener applies to all steps
-/// together. The handshake timeout replaces it when a client has had its turn in the [TlsQueue].
-/// The memory counts as that of clients before login.
+/// Owner: the channel's loop. Limits: the listener's connect timeout applies to all steps together.
+/// The handshake timeout replaces it once a client has had its turn in the [TlsQueue]. Memory is
+/// charged to the budget for clients that have not logged in.
 final class Handshake implements HeldMemory.Holder {
   private static final Logger LOG = LoggerFactory.getLogger(Handshake.class);
 
@@ -47,7 +47,7 @@ final class Handshake implements HeldMemory.Holder {
   private @Nullable String reportedName;
   private boolean hasOurCertificate;
 
-  /// Whether the connection was passed on or refused.
+  /// Whether the connection has been passed to the connection handler or refused.
   private boolean ended;
 
   Handshake(Listener listener, Channel channel) {
@@ -56,7 +56,7 @@ final class Handshake implements HeldMemory.Holder {
     this.memory = listener.strangers(channel.eventLoop());
     this.address = channel.remoteAddress();
     this.deadline = startDeadline(listener.settings().connectTimeout(), SLOW);
-    // As a task, because a decoder may close the channel before it reports the reason.
+    // Run as a separate task, because a decoder may close the channel before it reports the reason.
     channel.closeFuture().addListener(unused -> channel.eventLoop().execute(this::onLeft));
   }
 
@@ -106,7 +106,8 @@ final class Handshake implements HeldMemory.Holder {
     }
   }
 
-  /// The admin listener has handled TLS, and has checked the origin.
+  /// Starts the handshake for a client that the admin listener relays. The admin listener has
+  /// already handled TLS and checked the origin.
   void beginRelayed(RelayedClient client) {
     relayed = true;
     forwarded = true;
@@ -118,7 +119,7 @@ final class Handshake implements HeldMemory.Holder {
   }
 
   /// @param encrypted whether the client uses TLS to the proxy
-  /// @param username from the certificate that the proxy has verified
+  /// @param username the user name from the client certificate that the proxy has verified, or null
   void proxied(SocketAddress client, boolean encrypted, @Nullable String username) {
     forwarded = settings().proxyProtocol();
     reportedName = username;
@@ -135,13 +136,15 @@ final class Handshake implements HeldMemory.Holder {
         .addLast(new ClientHello(this, identity, listener.tlsQueue(channel.eventLoop())));
   }
 
-  /// @param bytes all the memory that the client needs now
+  /// Charges memory for this client.
+  ///
+  /// @param bytes the total memory that the client needs now
   /// @return false if the client was refused
   boolean hold(int bytes) {
     return !ended && memory.hold(this, bytes);
   }
 
-  /// A TLS client waits for its turn.
+  /// Cancels the deadline while a TLS client waits for its turn.
   void awaitTls() {
     deadline.cancel(false);
   }
@@ -210,14 +213,16 @@ final class Handshake implements HeldMemory.Holder {
     refuse(Refusal.MEMORY, Cause.CROWDED_OUT);
   }
 
-  /// Closes the connection at once. Only the first reason is counted, and none after the handshake.
+  /// Closes the connection immediately. Only the first refusal is counted, and nothing is counted
+  /// after the handshake has completed.
   void refuse(Refusal refusal, @Nullable Cause cause) {
     if (count(refusal, cause)) {
       var unused = channel.close();
     }
   }
 
-  /// Handles an exception in a handler. If the connection is broken, the client has left.
+  /// Handles an exception in a handler. A broken connection counts as a client that has
+  /// disconnected.
   void fail(Refusal refusal, Throwable failure) {
     if (!ended) {
       LOG.debug(FAILED, settings().name(), address, failure.toString());
@@ -235,7 +240,8 @@ final class Handshake implements HeldMemory.Holder {
     }
   }
 
-  /// Health checks leave before they send anything, so that has no cause.
+  /// Called when the client has disconnected. A cause is logged only if the client was sent the
+  /// server certificate, because health checks disconnect before they send anything.
   private void onLeft() {
     refuse(Refusal.ABANDONED, hasOurCertificate ? TlsCauses.LEFT : null);
   }
@@ -249,10 +255,10 @@ final class Handshake implements HeldMemory.Holder {
     return other != null;
   }
 
-  /// Counts a refusal. The caller must close the connection. Returns false if it was already
-  /// refused or passed on.
+  /// Counts a refusal. The caller must close the connection. Returns false if the connection was
+  /// already refused or passed to the connection handler.
   ///
-  /// @param cause null: nothing to tell an operator
+  /// @param cause the cause to log for operators, or null to log none
   boolean count(Refusal refusal, @Nullable Cause cause) {
     if (ended) {
       return false;

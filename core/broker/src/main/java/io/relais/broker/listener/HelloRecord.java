@@ -3,8 +3,8 @@ package io.relais.broker.listener;
 import io.netty.buffer.ByteBuf;
 import java.util.BitSet;
 
-/// The little that a listener must know of a TLS client's first record before an engine reads it
-/// (RFC 8446, 4.1.2 and 5.1).
+/// Parses the few parts of a TLS client's first record that a listener needs before a TLS engine
+/// reads the record (RFC 8446, 4.1.2 and 5.1).
 final class HelloRecord {
   static final int HANDSHAKE = 22;
 
@@ -18,21 +18,22 @@ final class HelloRecord {
 
   private HelloRecord() {}
 
-  /// How many bytes to wait for, as far as these tell.
+  /// Returns how many bytes to wait for, judging by the bytes received so far.
   static int length(ByteBuf first) {
     boolean isHandshake = first.readableBytes() >= HEADER_BYTES && first.getByte(0) == HANDSHAKE;
     return HEADER_BYTES + (isHandshake ? first.getUnsignedShort(3) : 0);
   }
 
-  /// Whether this is a whole ClientHello that BoringSSL would not answer wrongly. It ignores the
-  /// wish for small records, and signs with SHA-1 even if the JDK's security settings forbid that.
+  /// Whether this is a complete ClientHello that BoringSSL would handle correctly. BoringSSL
+  /// ignores the `max_fragment_length` extension, and signs with SHA-1 even if the JDK's security
+  /// settings forbid it.
   static boolean suitsBoringSsl(byte[] hello) {
     int at = HEADER_BYTES + MESSAGE_HEADER_BYTES + VERSION_AND_RANDOM_BYTES;
     at += 1 + byteAt(hello, at); // session ID
     at += 2 + shortAt(hello, at); // cipher suites
     at += 1 + byteAt(hello, at); // compression
     int end = at + 2 + shortAt(hello, at);
-    boolean avoidsSha1 = false; // the default of TLS 1.2
+    boolean avoidsSha1 = false; // TLS 1.2 defaults to SHA-1
     for (at += 2; at < hello.length; at += 4 + shortAt(hello, at + 2)) {
       if (shortAt(hello, at) == MAX_FRAGMENT_LENGTH) {
         return false;
@@ -44,7 +45,8 @@ final class HelloRecord {
     return avoidsSha1 && end == hello.length;
   }
 
-  /// Whether each kind of key that a list offers with SHA-1 also comes with SHA-256.
+  /// Whether every key type that the signature algorithm list offers with SHA-1 is also offered
+  /// with SHA-256.
   private static boolean avoidsSha1(byte[] hello, int start, int end) {
     var weak = new BitSet();
     var strong = new BitSet();

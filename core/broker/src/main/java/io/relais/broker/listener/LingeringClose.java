@@ -10,17 +10,19 @@ import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/// Closes a connection so that the client can read the last answer. If a socket is closed while
-/// there is unread data, the system resets the connection, and the answer can get lost. So this
-/// class closes only the sending side. It then ignores everything that arrives, until the client
-/// closes its side, but for at most [#LINGER_MILLIS].
+/// Closes a connection so that the client can still read the last response. If a socket is closed
+/// while it has unread data, the system resets the connection, and the response can get lost. So
+/// this class closes only the sending side. It then discards all input until the client closes its
+/// side, for at most [#LINGER_MILLIS].
 ///
-/// If a connection is refused when it is accepted, this is its only handler. Owner: the channel's
-/// loop.
+/// For a connection that is refused as soon as it is accepted, this is the only handler. Owner: the
+/// channel's loop.
 final class LingeringClose extends ChannelInboundHandlerAdapter {
   static final long LINGER_MILLIS = 1_000;
 
-  /// @param last the last write. The handlers of the channel must ignore further input
+  /// Starts a lingering close.
+  ///
+  /// @param last the last write. The channel's handlers must ignore further input
   static void say(Channel channel, ChannelFuture last) {
     var close =
         channel.eventLoop().schedule(() -> end(channel), LINGER_MILLIS, TimeUnit.MILLISECONDS);
@@ -60,6 +62,6 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    var unused = ctx.close(); // it was refused and counted already
+    var unused = ctx.close(); // the connection has already been refused and counted
   }
 }

@@ -38,25 +38,27 @@ import org.slf4j.LoggerFactory;
 
 /// Accepts connections at an address and prepares them for MQTT.
 ///
-/// After PROXY header, TLS and WebSocket handshake, the connection handler is created on the
-/// channel's loop and added as the last handler. From then on, it reads and writes MQTT. The
-/// connection starts in its `handlerAdded`. At that time, the channel is active and has a
-/// [Peer#KEY]. Do not use `channelActive`, because it is not called for all transports.
-/// [Peer#CONNECT_DEADLINE_NANOS] contains the rest of the connect timeout.
+/// After the PROXY header and the TLS and WebSocket handshakes, the connection handler is created
+/// on the channel's loop and added as the last handler. From then on, that handler reads and writes
+/// MQTT. It must start the connection in `handlerAdded`, when the channel is active and has a
+/// [Peer#KEY]. It must not use `channelActive`, which is not called for all transports.
+/// [Peer#CONNECT_DEADLINE_NANOS] holds the time at which the connect timeout expires.
 ///
-/// [#stopAccepting] and [#close] do not close connections that have been passed on.
+/// [#stopAccepting] and [#close] do not close connections that have been passed to their connection
+/// handler.
 ///
-/// Owner: the thread that starts, changes and stops the node, never an event loop.
+/// Owner: the thread that starts, reconfigures and stops the node, never an event loop.
 public final class Listener implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
 
-  /// How many connections the system keeps until they are accepted. The system may have a lower
+  /// How many connections the system queues until they are accepted. The system may have a lower
   /// limit (`somaxconn`).
   static final int BACKLOG = 65_535;
 
   private static final int TLS_THREADS_MAX = 16;
 
-  /// If more is unsent, the channel is not writable until it is back at the lower value.
+  /// The high-water mark for unsent bytes. Above it, the channel is not writable until it drains to
+  /// [#WRITE_LOW_BYTES].
   static final int WRITE_HIGH_BYTES = 64 * 1024;
 
   static final int WRITE_LOW_BYTES = 32 * 1024;
@@ -75,13 +77,14 @@ public final class Listener implements AutoCloseable {
   private final @Nullable UnixPath unixPath;
   private final ConnectionAcceptor entrance;
   private final ServerBootstrap bootstrap;
-  private Channel channel; // under the lock, like the two below
+  private Channel channel; // this field and the next two are guarded by the lock
   private @Nullable Channel onIpv6Loopback;
   private boolean hasStopped;
   private final SocketAddress address;
 
-  /// @param strangers the memory of clients before login, on each loop
-  /// @throws IOException with the listener, its address or file, and the problem
+  /// @param strangers returns each loop's memory budget for clients that have not logged in
+  /// @throws IOException with a message that names the listener, its address or file, and the
+  ///   problem
   public static Listener bind(
       ListenerSettings settings,
       EventLoopGroup acceptor,
@@ -95,7 +98,7 @@ public final class Listener implements AutoCloseable {
         settings, acceptor, loops, connectionHandler, strangers, counters, refusals, () -> false);
   }
 
-  /// @param isHeld whether to accept nobody for now, see [#onHoldChanged]
+  /// @param isHeld whether accepting connections is currently suspended, see [#onHoldChanged]
   public static Listener bind(
       ListenerSettings settings,
       EventLoopGroup acceptor,
@@ -120,7 +123,7 @@ public final class Listener implements AutoCloseable {
 
   /// Checks the files of a listener without opening it.
   ///
-  /// @throws IOException with the listener, the file and the problem
+  /// @throws IOException with a message that names the listener, the file and the problem
   public static void verify(ListenerSettings settings) throws IOException {
     var unused = identity(settings);
   }
@@ -229,7 +232,8 @@ public final class Listener implements AutoCloseable {
     return bind.channel();
   }
 
-  /// For many clients, `localhost` is `::1`. It is no error if the machine lacks this address.
+  /// Also binds `::1` if the listener is bound to `127.0.0.1`, because many clients resolve
+  /// `localhost` to `::1`. It is not an error if the machine lacks this address.
   private @Nullable Channel boundOnIpv6Loopback(ServerBootstrap bootstrap) {
     if (settings.reach().family() != null
         || !(address instanceof InetSocketAddress at)
@@ -251,7 +255,8 @@ public final class Listener implements AutoCloseable {
         : cannotBind(cause);
   }
 
-  /// Epoll has exceptions of its own, but callers recognize a `BindException`.
+  /// Wraps the failure in a `BindException`, which callers recognize. Epoll throws its own
+  /// exception types.
   private IOException inUse(Throwable cause) {
     var failure = new BindException(bindMessage("another process already listens there"));
     failure.initCause(cause);
@@ -286,9 +291,10 @@ public final class Listener implements AutoCloseable {
   }
 
   /// Connects a socket to this WebSocket listener, for a browser that cannot reach the listener's
-  /// port. The socket continues with the HTTP request, without TLS. Any thread that may wait.
+  /// port. The socket then carries the HTTP request, without TLS. This method blocks, so it may be
+  /// called from any thread except an event loop.
   ///
-  /// @param socket not bound yet
+  /// @param socket a socket that is not bound yet
   /// @throws IOException with the reason, if the listener is closed or busy
   public void connectRelay(Socket socket, RelayedClient client)
       throws IOException, InterruptedException {
@@ -320,7 +326,7 @@ public final class Listener implements AutoCloseable {
     }
   }
 
-  /// The only socket that a temporary port accepts.
+  /// Identifies the only socket that a temporary relay port accepts.
   private record Relay(SocketAddress socket, RelayedClient client, CountDownLatch accepted) {}
 
   /// Starts the handshake of accepted connections.
@@ -351,7 +357,8 @@ public final class Listener implements AutoCloseable {
         return;
       }
       SocketAddress remote = accepted.remoteAddress();
-      if (remote == null) { // NIO may not know it any more if the peer left at once
+      // NIO may no longer know the address if the peer disconnected immediately
+      if (remote == null) {
         counters.count(Refusal.ABANDONED);
         var unused = accepted.close();
       } else if (relay != null) {
@@ -369,7 +376,7 @@ public final class Listener implements AutoCloseable {
     return settings;
   }
 
-  /// Changes settings that need no new socket. Existing connections keep the old ones.
+  /// Changes settings that need no new socket. Existing connections keep the old settings.
   ///
   /// @param newSettings settings for which [ListenerSettings#needsNoOtherSocket] is true
   public void change(ListenerSettings newSettings) {
@@ -381,7 +388,8 @@ public final class Listener implements AutoCloseable {
     entrance.change(newSettings);
   }
 
-  /// Lets a web page check that it has reached this node, see [WebSocketUpgrade].
+  /// Sets the node ID with which a web page can check that it has reached this node, see
+  /// [WebSocketUpgrade].
   public void identifyAs(String nodeId) {
     node = nodeId;
   }
@@ -420,7 +428,8 @@ public final class Listener implements AutoCloseable {
     return origins;
   }
 
-  /// The certificates that new clients see; empty without TLS. Any thread.
+  /// Returns the certificate chain that new clients see, or an empty list without TLS. May be
+  /// called from any thread.
   public List<X509Certificate> chain() {
     return tls == null ? List.of() : tls.chain();
   }
@@ -449,7 +458,8 @@ public final class Listener implements AutoCloseable {
     entrance.reconsider();
   }
 
-  /// Closes the listening socket of TCP for a while, or opens it again. Any thread that may wait.
+  /// Temporarily closes the TCP listening socket, or reopens it. This method blocks, so it may be
+  /// called from any thread except an event loop.
   public synchronized void setAccepting(boolean accepts) throws IOException {
     if (hasStopped || accepts == channel.isOpen()) {
       return;
@@ -484,7 +494,8 @@ public final class Listener implements AutoCloseable {
     }
   }
 
-  /// Stops accepting, and stops looking for new certificates. Running handshakes continue.
+  /// Stops accepting connections, and stops watching for new certificates. Handshakes in progress
+  /// continue.
   @Override
   public void close() {
     stopAccepting();

@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/// The counters of one listener, or of all together.
+/// The counters of one listener, or of all listeners together.
 ///
 /// Owner: any thread.
 public final class ListenerCounters {

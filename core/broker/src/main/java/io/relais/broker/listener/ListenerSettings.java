@@ -11,23 +11,24 @@ import org.jspecify.annotations.Nullable;
 /// @param name the name for logs and metrics
 /// @param transport how clients connect
 /// @param bind `host:port`, see [BindAddress], or the path of a Unix domain socket
-/// @param allowAnonymous whether clients need no user name
-/// @param allowLocalAnonymous the same for clients on loopback
+/// @param allowAnonymous whether clients may connect without a user name
+/// @param allowLocalAnonymous whether clients on loopback may connect without a user name
 /// @param path the path for WebSocket. Ignored for other transports
-/// @param maximumConnections the number of open connections, at least 1
-/// @param connectionsPerSecond the number of new connections a second, which may all come at once;
-///   0: unlimited
-/// @param maximumPacketBytes the size of an MQTT packet
-/// @param connectTimeout the time from the accepted connection to the complete CONNECT, including
-///   all handshakes
+/// @param maximumConnections the maximum number of open connections, at least 1
+/// @param connectionsPerSecond the maximum number of new connections per second, which may all
+///   arrive at once, or 0 for no limit
+/// @param maximumPacketBytes the maximum size of an MQTT packet
+/// @param connectTimeout the time allowed from accepting a connection until its CONNECT is
+///   complete, including all handshakes
 /// @param proxyProtocol whether all connections must begin with a PROXY header (version 1 or 2)
 /// @param trustedProxies the addresses of proxies whose PROXY header or X-Forwarded-For is used
 /// @param allowedOrigins websites that may open a WebSocket, in addition to the listener's own
-///   origin and loopback: `https://app.example.com`. `http://*:18083` allows this port on the host
-///   that the WebSocket connects to. `*` allows all websites
-/// @param tls null for transports without TLS
+///   origin and loopback, such as `https://app.example.com`. `http://*:18083` allows this port on
+///   the host that the WebSocket connects to. `*` allows all websites
+/// @param tls the TLS settings, or null for transports without TLS
 /// @param anyPath whether WebSocket is accepted on all paths
-/// @param handshakeTimeout replaces the connect timeout from the answer to a ClientHello on
+/// @param handshakeTimeout replaces the connect timeout once the listener starts to respond to a
+///   ClientHello
 /// @param tlsRecordBytes the size up to which packets are combined in one TLS record
 /// @param hasOwnPayloadLimit whether `maximumPacketBytes` comes from a setting of this listener
 public record ListenerSettings(
@@ -55,7 +56,7 @@ public record ListenerSettings(
   /// The name of the listener that the bridges of this node connect to.
   public static final String OF_BRIDGES = "(bridges)";
 
-  /// The limit of the system, without the NUL at the end.
+  /// The operating system's limit for the path of a Unix socket, excluding the terminating NUL.
   private static final int UNIX_PATH_BYTES_MAX = 107;
 
   public ListenerSettings {
@@ -113,7 +114,7 @@ public record ListenerSettings(
     valid(name, allowedOrigins, OriginRule::of);
   }
 
-  /// As in release 1.1.0.
+  /// The constructor of release 1.1.0, kept for compatibility.
   public ListenerSettings(
       String name,
       Transport transport,
@@ -156,7 +157,7 @@ public record ListenerSettings(
         false);
   }
 
-  /// As in release 1.0.0.
+  /// The constructor of release 1.0.0, kept for compatibility.
   public ListenerSettings(
       String name,
       Transport transport,
@@ -195,7 +196,8 @@ public record ListenerSettings(
         ProxyTls.OPTIONAL);
   }
 
-  /// With one path, on all interfaces.
+  /// Creates settings that accept WebSocket on only one path, and accept clients on all network
+  /// interfaces.
   public ListenerSettings(
       String name,
       Transport transport,
@@ -230,7 +232,7 @@ public record ListenerSettings(
         Reach.ANY);
   }
 
-  /// As in release 5b12257.
+  /// The constructor of release 5b12257, kept for compatibility.
   public ListenerSettings(
       String name,
       Transport transport,

@@ -10,14 +10,15 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which websites may open a WebSocket. Browsers allow this for all websites, and send the
-/// origin of the website. Without this rule, every website that somebody in this network visits
+/// Decides which websites may open a WebSocket. Browsers let any website open one, and only send
+/// the website's origin. Without this rule, every website that somebody in this network visits
 /// could connect to the broker.
 ///
-/// It accepts requests without an origin (they do not come from a browser), the listener's own
-/// origin, loopback, and the configured origins. The listener's own origin is the host in the
-/// request. A website could let its own name point to 127.0.0.1 and would then have the same
-/// origin. So if both ends are on loopback, the host in the request must be loopback too.
+/// The rule accepts requests without an origin (they do not come from a browser), the listener's
+/// own origin, loopback, and the configured origins. The listener's own origin is the host in the
+/// request. A website could point its own name at 127.0.0.1 (DNS rebinding) and would then have the
+/// same origin. So if both ends of the connection are on loopback, the host in the request must be
+/// loopback too.
 ///
 /// Owner: immutable.
 final class OriginRule {
@@ -27,7 +28,7 @@ final class OriginRule {
   private final boolean any;
   private final Set<Page> pages;
 
-  /// Only scheme and port, for websites on another port of the requested host.
+  /// The allowed origins on other ports of the requested host. Only their scheme and port are set.
   private final Set<Page> portsOfSameHost;
 
   private OriginRule(boolean any, Set<Page> pages, Set<Page> portsOfSameHost) {
@@ -62,8 +63,8 @@ final class OriginRule {
     return new OriginRule(any, Set.copyOf(pages), Set.copyOf(portsOfSameHost));
   }
 
-  /// @param origin the header `Origin`; null: missing
-  /// @param host the header `Host`
+  /// @param origin the `Origin` header, or null if it is missing
+  /// @param host the `Host` header
   /// @param confined whether both ends of the connection are on loopback
   boolean allows(@Nullable String origin, @Nullable String host, boolean confined) {
     if (origin == null || any) {

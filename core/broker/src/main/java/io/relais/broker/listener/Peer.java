@@ -9,13 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The client at the other end of a connection, known after the handshake.
 ///
-/// @param address the address of the client. A trusted proxy can provide it
-/// @param socketAddress the other end of the socket, perhaps a proxy
-/// @param certificate the client certificate, checked with the listener's `ca`
+/// @param address the address of the client, which a trusted proxy can provide
+/// @param socketAddress the other end of the socket, which may be a proxy
+/// @param certificate the client certificate, verified against the listener's `ca`
 /// @param listener the listener that accepted the connection
-/// @param secure whether the client uses TLS, here or to a trusted proxy
-/// @param forwarded whether it shows a sign of a proxy, trusted or not
-/// @param reportedName the user name that a trusted proxy has taken from its certificate
+/// @param secure whether the client uses TLS, to this node or to a trusted proxy
+/// @param forwarded whether there is any sign that the connection came through a proxy, trusted or
+///   not
+/// @param reportedName the user name that a trusted proxy has taken from the client's certificate
 /// @param relayed whether the dashboard's port carries the connection, see [RelayedClient]
 public record Peer(
     SocketAddress address,
@@ -30,12 +31,13 @@ public record Peer(
   /// Set before the connection handler is added.
   public static final AttributeKey<Peer> KEY = AttributeKey.valueOf(Peer.class, "peer");
 
-  /// The `System.nanoTime()` at which CONNECT must have arrived. Set only if the handshake used a
-  /// part of the connect timeout. Otherwise, the whole time starts with the connection handler.
+  /// The `System.nanoTime()` by which CONNECT must have arrived. Set only if the handshake used
+  /// part of the connect timeout. Otherwise, the full timeout starts when the connection handler is
+  /// added.
   public static final AttributeKey<Long> CONNECT_DEADLINE_NANOS =
       AttributeKey.valueOf(Peer.class, "connectDeadlineNanos");
 
-  /// A client that shows no sign of a proxy.
+  /// Creates a peer for a client that shows no sign of a proxy.
   public Peer(
       SocketAddress address,
       SocketAddress socketAddress,
@@ -45,7 +47,7 @@ public record Peer(
     this(address, socketAddress, certificate, listener, secure, false, null, false);
   }
 
-  /// The user that a certificate proves; null: the client must log in.
+  /// Returns the user name that the client's certificate proves, or null if the client must log in.
   public @Nullable String certifiedName() {
     TlsSettings tls = listener.tls();
     return reportedName != null || tls == null ? reportedName : tls.usernameFrom().of(certificate);
@@ -56,7 +58,7 @@ public record Peer(
     return CertificateName.COMMON_NAME.of(certificate);
   }
 
-  /// Whether this client needs no user name.
+  /// Whether this client may connect without a user name.
   public boolean mayBeAnonymous() {
     return (listener.allowAnonymous() && !relayed)
         || (listener.allowLocalAnonymous()

@@ -4,8 +4,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
-/// Looks whether a client answers our certificate with an alert. OpenSSL does not encrypt that in
-/// TLS 1.3, so the engine would only report a record that it cannot read.
+/// Detects a client that responds to the server certificate with an unencrypted alert. OpenSSL does
+/// not encrypt this alert in TLS 1.3, so the TLS engine would only report an unreadable record.
 ///
 /// Owner: the channel's loop.
 final class PlainAlert extends ChannelInboundHandlerAdapter {

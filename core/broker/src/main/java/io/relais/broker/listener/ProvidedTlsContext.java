@@ -10,7 +10,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// The `SSLContext` of a program, whose own trust managers check clients.
+/// An `SSLContext` that the embedding program provides. Its own trust managers verify clients.
 record ProvidedTlsContext(SslContext context) implements TlsContexts {
   static ProvidedTlsContext of(SSLContext given, TlsSettings settings) {
     return new ProvidedTlsContext(
@@ -29,7 +29,8 @@ record ProvidedTlsContext(SslContext context) implements TlsContexts {
   public @Nullable X509Certificate trustedClient(SSLSession session) {
     try {
       return (X509Certificate) session.getPeerCertificates()[0];
-    } catch (SSLPeerUnverifiedException e) { // it is optional, or the handshake would have failed
+      // the client certificate is optional, or the handshake would have failed
+    } catch (SSLPeerUnverifiedException e) {
       return null;
     }
   }

@@ -21,10 +21,10 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// Handles the PROXY header (version 1 or 2). Of the extensions in version 2, it only uses those
-/// about TLS.
+/// Handles the PROXY header (version 1 or 2). The only version 2 extensions that it uses are the
+/// TLS extensions.
 ///
-/// Owner: the channel's loop. It releases the [HAProxyMessage].
+/// Owner: the channel's loop. This handler releases the [HAProxyMessage].
 final class ProxyHeader extends ChannelInboundHandlerAdapter {
   private static final String ADVICE =
       "Configure the proxy to send version 1 or 2 of the PROXY protocol, for TCP.";
@@ -44,7 +44,7 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     if (!(message instanceof HAProxyMessage header) || !ctx.channel().isOpen()) {
-      ReferenceCountUtil.release(message); // what follows a header that was refused
+      ReferenceCountUtil.release(message); // input that follows a refused header
       return;
     }
     try {
@@ -71,11 +71,12 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
     } finally {
       header.release();
     }
-    ctx.pipeline().remove(this); // the decoder leaves by itself, and hands on what followed
+    ctx.pipeline().remove(this); // the decoder removes itself, and passes on the remaining bytes
   }
 
-  /// The address of the client. It is that of the socket if the header has none: for health checks
-  /// of the proxy (LOCAL), and unknown or Unix clients.
+  /// Returns the client's address, or null if the header names a datagram protocol or an invalid
+  /// address. Returns the socket's address if the header contains none, which is the case for the
+  /// proxy's health checks (LOCAL) and for unknown or Unix stream clients.
   private @Nullable SocketAddress client(HAProxyMessage header) {
     if (header.command() == HAProxyCommand.LOCAL) {
       return handshake.address();
@@ -90,7 +91,7 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
     };
   }
 
-  /// @return null unless the client uses TLS to the proxy
+  /// Returns the header's TLS extension, or null if the client does not use TLS to the proxy.
   private static @Nullable HAProxySSLTLV tls(HAProxyMessage header) {
     for (HAProxyTLV tlv : header.tlvs()) {
       if (tlv instanceof HAProxySSLTLV tls
@@ -102,7 +103,8 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
     return null;
   }
 
-  /// @return null if the proxy reports all that is wanted
+  /// Returns the cause for refusing the client, or null if the proxy reports everything that is
+  /// required.
   private static @Nullable Cause lack(ProxyTls required, @Nullable HAProxySSLTLV tls) {
     if (required == ProxyTls.OPTIONAL) {
       return null;

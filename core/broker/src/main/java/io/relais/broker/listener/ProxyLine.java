@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Decodes version 1 of the PROXY header, and ignores its destination. Netty's decoder wants both
-/// addresses of one family, but behind a balancer, nginx names a client of IPv6 beside its own
-/// address of IPv4.
+/// Decodes version 1 of the PROXY header, and ignores its destination. Netty's decoder requires
+/// both addresses to be of the same family, but nginx behind a load balancer can send an IPv6
+/// client address together with its own IPv4 address.
 ///
 /// Owner: the channel's loop. Limits: [#BYTES_MAX].
 final class ProxyLine extends ByteToMessageDecoder {
@@ -47,6 +47,6 @@ final class ProxyLine extends ByteToMessageDecoder {
             source,
             source == null ? 0 : Integer.parseInt(line.group(3)),
             0));
-    ctx.pipeline().remove(this); // which hands on what has followed
+    ctx.pipeline().remove(this); // removing the decoder passes on the remaining bytes
   }
 }

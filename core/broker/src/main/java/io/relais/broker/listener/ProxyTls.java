@@ -1,12 +1,13 @@
 package io.relais.broker.listener;
 
-/// What a PROXY header must report about a client. Each demands what those before it demand.
+/// What a PROXY header must report about a client. Each level includes the requirements of the
+/// levels before it.
 public enum ProxyTls {
   OPTIONAL,
-  /// It uses TLS to the proxy.
+  /// The client uses TLS to the proxy.
   REQUIRED,
-  /// The proxy has verified its certificate.
+  /// The proxy has verified the client's certificate.
   CLIENT_CERTIFICATE,
-  /// The certificate has a common name, which is its user name.
+  /// The certificate has a common name, which becomes the client's user name.
   USERNAME_FROM_CN
 }

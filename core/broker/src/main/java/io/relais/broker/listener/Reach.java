@@ -3,10 +3,11 @@ package io.relais.broker.listener;
 import io.netty.channel.socket.SocketProtocolFamily;
 import org.jspecify.annotations.Nullable;
 
-/// Narrows where a listener answers, beyond its address.
+/// Restricts where a listener accepts connections, in addition to its bind address.
 ///
-/// @param family null: `127.0.0.1` also answers on `::1`, and `0.0.0.0` on all of IPv6
-/// @param device the name of a network interface; null: any
+/// @param family the only IP family to accept. If null, a listener on `127.0.0.1` also listens on
+///   `::1`, and a listener on `0.0.0.0` also listens on all IPv6 addresses
+/// @param device the name of a network interface, or null for all interfaces
 public record Reach(@Nullable SocketProtocolFamily family, @Nullable String device) {
   public static final Reach ANY = new Reach(null, null);
 

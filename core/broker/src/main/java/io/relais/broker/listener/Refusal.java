@@ -4,7 +4,7 @@ package io.relais.broker.listener;
 public enum Refusal {
   /// The listener has too many connections (`max-connections`).
   LIMIT,
-  /// Too many new connections a second (`connection-rate`).
+  /// There are too many new connections per second (`connection-rate`).
   RATE,
   /// The PROXY header is missing or malformed, or comes from an address that is not trusted.
   PROXY,
@@ -12,13 +12,13 @@ public enum Refusal {
   TLS,
   /// The WebSocket comes from a website that is not allowed.
   ORIGIN,
-  /// The HTTP request does not ask for a WebSocket with MQTT.
+  /// The HTTP request is not a valid request for MQTT over WebSocket.
   HTTP,
   /// The handshakes took longer than `connect-timeout`.
   TIMEOUT,
-  /// Others needed the memory of the handshake.
+  /// Other connections needed the memory that the handshake was using.
   MEMORY,
-  /// The client left during the handshake.
+  /// The client disconnected during the handshake.
   ABANDONED,
   /// The system could not accept a connection, for example because there are too many open files.
   ACCEPT

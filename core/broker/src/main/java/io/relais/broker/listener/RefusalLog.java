@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells the operator why a client cannot connect or is disconnected, and what to do
-/// (`log.refusals`). It leaves out the user name, which can be a token, and errors of handshakes,
+/// Logs why a client cannot connect or is disconnected, with advice for the operator
+/// (`log.refusals`). It omits the user name, which can be a token, and handshake error messages,
 /// which can quote a password.
 ///
-/// Owner: any thread. `relais-refusals` writes the lines, because a terminal can block. Limits:
-/// [#LINES_MAX] lines a minute for each kind of failure, so that a frequent kind hides no other.
-/// Each address and reason gets one, and each client with a packet that is too large. If the log is
-/// stuck, further lines are dropped.
+/// Owner: any thread. The `relais-refusals` thread writes the lines, because a terminal can block.
+/// Limits: [#LINES_MAX] lines per minute for each kind of failure, so that a frequent kind does not
+/// hide the others. Each combination of address and reason gets one line per minute, and so does
+/// each client that sends an oversized packet. If the log is stuck, further lines are dropped.
 public final class RefusalLog {
   static final int LINES_MAX = 20;
 
@@ -36,13 +36,14 @@ public final class RefusalLog {
   private static final int CLIENT_ID_CHARS_MAX = 64;
   private static final int REASON_CHARS_MAX = 200;
 
-  /// The addresses and reasons that were logged since a time. Immutable.
+  /// The addresses and reasons that have been logged in the minute that began at `startNanos`.
+  /// Immutable.
   private record Minute(long startNanos, Set<String> logged) {}
 
   private final LongSupplier nanoTime;
   private final Consumer<String> lines;
   private final Map<String, Minute> minutes =
-      new ConcurrentHashMap<>(); // by advice, of which there are few
+      new ConcurrentHashMap<>(); // keyed by the advice string, of which there are only a few
   private volatile BiConsumer<SocketAddress, Cause> handshakes = (unused, unused2) -> {};
   private final ThreadPoolExecutor writer =
       new ThreadPoolExecutor(
@@ -69,7 +70,8 @@ public final class RefusalLog {
     on = enabled;
   }
 
-  /// @param listener gets each failed handshake on its loop, also while the log is off
+  /// @param listener receives each failed handshake on the connection's loop, even while the log is
+  ///   turned off
   public void tell(BiConsumer<SocketAddress, Cause> listener) {
     handshakes = listener;
   }
@@ -87,14 +89,14 @@ public final class RefusalLog {
     }
   }
 
-  /// With the usual advice for a reason code.
+  /// Creates a cause with the standard advice for a reason code.
   ///
-  /// @param detail null: the reason code says it all
+  /// @param detail the explanation, or null to use the name of the reason code
   public static Cause cause(ReasonCode reason, @Nullable String detail, @Nullable String clientId) {
     return new Cause(text(reason, detail), advice(reason), clientId);
   }
 
-  /// Relais ends the connection of a client that was connected.
+  /// Logs that Relais is disconnecting a connected client.
   public void onDisconnect(Peer peer, String clientId, ReasonCode reason, @Nullable String detail) {
     if (on) {
       log(
@@ -212,7 +214,8 @@ public final class RefusalLog {
     }
   }
 
-  /// @return the number of this line in the current minute; 0: do not log it
+  /// Returns the number of this line within the current minute, or 0 if the line must not be
+  /// logged.
   private int count(String kind, String key) {
     while (true) {
       long now = nanoTime.getAsLong();

@@ -3,10 +3,11 @@ package io.relais.broker.listener;
 import io.relais.broker.access.Loopback;
 import java.net.InetSocketAddress;
 
-/// A browser whose MQTT connection the dashboard's port carries.
+/// A browser whose MQTT connection is relayed through the dashboard's port.
 ///
-/// @param address never loopback: tunnels and proxies connect from there, and no rule for this
-///   machine may apply to their clients. Such a client gets the address `0.0.0.0`
+/// @param address the browser's address. A loopback address is replaced with `0.0.0.0`, because
+///   tunnels and proxies connect from loopback, and rules for local clients must not apply to their
+///   clients
 /// @param secure whether the browser uses TLS
 public record RelayedClient(InetSocketAddress address, boolean secure) {
   public RelayedClient {
@@ -15,8 +16,8 @@ public record RelayedClient(InetSocketAddress address, boolean secure) {
     }
   }
 
-  /// Whether a listener can apply its rules to such a client, which has neither a certificate nor a
-  /// PROXY header.
+  /// Whether a listener can apply its rules to a relayed client, which has neither a certificate
+  /// nor a PROXY header.
   public static boolean fits(ListenerSettings listener) {
     TlsSettings tls = listener.tls();
     return listener.transport().isWebSocket()

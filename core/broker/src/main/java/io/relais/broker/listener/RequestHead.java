@@ -5,19 +5,19 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
-/// Collects the head of an HTTP request until it is complete. Netty's decoder would create objects
-/// for each header at once. They need much more memory than the bytes, and a client could keep them
-/// for a long time.
+/// Buffers the head of an HTTP request until it is complete. Netty's decoder would create objects
+/// for each header as soon as it arrives. These objects need much more memory than the raw bytes,
+/// and a slow client could keep them alive for a long time.
 ///
-/// Owner: the channel's loop. Limits: [#BYTES_MAX]. If the head is longer, it is passed on
-/// incomplete, and the decoder refuses it.
+/// Owner: the channel's loop. Limits: [#BYTES_MAX]. A longer head is passed on incomplete, and the
+/// decoder refuses it.
 final class RequestHead extends ChannelInboundHandlerAdapter {
   static final int BYTES_MAX = 20 * 1024;
 
   private final Handshake handshake;
   private final ByteBuf kept = Unpooled.buffer(0);
 
-  /// How many bytes before the request are known to be blank.
+  /// The number of leading bytes that are known to be whitespace before the request.
   private int start;
 
   RequestHead(Handshake handshake) {
@@ -45,8 +45,8 @@ final class RequestHead extends ChannelInboundHandlerAdapter {
     kept.release();
   }
 
-  /// Whether there is an empty line after another line. Empty lines before the request do not
-  /// count.
+  /// Whether the head is complete, that is, whether an empty line follows another line. Empty lines
+  /// before the request do not count.
   private boolean hasEnd(int from) {
     while (start < kept.writerIndex() && kept.getByte(start) <= ' ') {
       start++;

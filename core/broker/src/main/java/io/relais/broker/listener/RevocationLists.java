@@ -26,12 +26,12 @@ import java.util.Set;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.TrustManagerFactory;
 
-/// Lists of revoked certificates (CRL, RFC 5280 section 5) from PEM or DER files. A certificate is
-/// trusted only if each of its authorities has a valid list that does not contain it.
+/// Certificate revocation lists (CRLs, RFC 5280 section 5) from PEM or DER files. A certificate is
+/// trusted only if each CA in its chain has a valid CRL that does not contain it.
 ///
 /// Owner: immutable.
 final class RevocationLists {
-  /// A list with its file, for error messages.
+  /// A CRL together with its file, for error messages.
   private record Listed(Path file, X509CRL list) {}
 
   private final List<Listed> all;
@@ -40,7 +40,7 @@ final class RevocationLists {
     this.all = List.copyOf(all);
   }
 
-  /// @throws IOException with the file and the problem
+  /// @throws IOException with a message that names the file and the problem
   static RevocationLists of(List<TlsFile> files) throws IOException {
     List<Listed> all = new ArrayList<>();
     for (TlsFile file : files) {
@@ -51,7 +51,7 @@ final class RevocationLists {
     return new RevocationLists(all);
   }
 
-  /// No lists, so no certificate is trusted.
+  /// Returns an instance without any CRLs, with which no certificate is trusted.
   static RevocationLists none() {
     return new RevocationLists(List.of());
   }
@@ -74,7 +74,7 @@ final class RevocationLists {
     return lists;
   }
 
-  /// The problems with these lists at a certain time, one sentence for each.
+  /// Returns one sentence for each CRL that has expired at the given time.
   List<String> problems(Instant now) {
     return all.stream()
         .filter(entry -> isOver(entry.list, now))
@@ -97,8 +97,8 @@ final class RevocationLists {
     return all.stream().map(Listed::list).filter(list -> !isOver(list, now)).toList();
   }
 
-  /// Trusts certificates of these authorities, unless a list contains them. Ignores lists that are
-  /// not valid at this time.
+  /// Returns trust managers that trust certificates from these CAs, unless a CRL contains them.
+  /// Ignores CRLs that have expired at the given time.
   TrustManagerFactory trust(List<X509Certificate> authorities, Instant now) throws IOException {
     Set<TrustAnchor> anchors = new HashSet<>();
     authorities.forEach(ca -> anchors.add(new TrustAnchor(ca, null)));

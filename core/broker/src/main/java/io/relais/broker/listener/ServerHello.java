@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The first answer to a TLS client. With key exchange and signature, it is the costly part of a
-/// handshake. Nothing has been sent yet, so if one engine cannot serve the client, the next may
-/// try.
+/// The first response to a TLS client. It includes the key exchange and the signature, so it is the
+/// expensive part of a handshake. Nothing has been sent while it is computed, so if one engine
+/// cannot serve the client, the next engine can try.
 ///
 /// Owner: the thread of a [TlsQueue], then the channel's loop.
 ///
-/// @param tls goes on with the handshake
-/// @param records to be sent
+/// @param tls the handler that continues the handshake
+/// @param records the TLS records to send to the client
 record ServerHello(SslHandler tls, ByteBuf records) {
   private static final Logger LOG = LoggerFactory.getLogger(ServerHello.class);
 
@@ -29,8 +29,10 @@ record ServerHello(SslHandler tls, ByteBuf records) {
     SslHandler newHandler(ByteBufAllocator buffers);
   }
 
+  /// Computes the response to a ClientHello.
+  ///
   /// @param hello the client's first record
-  /// @return null if no engine accepts it
+  /// @return null if no engine accepts the record
   static @Nullable ServerHello to(byte[] hello, TlsContexts identity, ByteBufAllocator buffers) {
     if (HelloRecord.suitsBoringSsl(hello)) {
       for (Engine engine : identity.nativeEngines()) {
@@ -48,7 +50,8 @@ record ServerHello(SslHandler tls, ByteBuf records) {
     try {
       answer.compute(ByteBuffer.wrap(hello));
       return answer;
-    } catch (SSLException | RuntimeException e) { // the JDK throws both for bad input
+      // the JDK throws both kinds of exception for bad input
+    } catch (SSLException | RuntimeException e) {
       LOG.trace("{} does not respond to a client: {}", tls.engine().getClass(), e.toString());
       answer.discard();
       return null;

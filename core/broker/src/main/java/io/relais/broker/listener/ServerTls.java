@@ -17,8 +17,8 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// TLS for servers that do not use Netty, with the same files and rules as a listener. New
-/// connections use changed files.
+/// TLS for servers that do not use Netty, with the same files and rules as a listener. When the
+/// files change, new connections use the new files.
 ///
 /// Owner: any thread. The caller that created it must close it.
 public final class ServerTls implements AutoCloseable {
@@ -26,8 +26,8 @@ public final class ServerTls implements AutoCloseable {
   private final TlsSettings settings;
   private final SSLContext context;
 
-  /// @param name the name of the server for messages
-  /// @throws IOException with the file and the problem
+  /// @param name the server's name, for log and error messages
+  /// @throws IOException with a message that names the file and the problem
   public ServerTls(String name, TlsSettings settings) throws IOException {
     this.identity = new TlsIdentity(name, settings);
     this.settings = settings;
@@ -39,7 +39,7 @@ public final class ServerTls implements AutoCloseable {
     return ((JdkSslContext) identity.context()).context();
   }
 
-  /// The context stays the same object when the files change.
+  /// Returns the context, which stays the same object when the files change.
   public SSLContext context() {
     return context;
   }
@@ -66,14 +66,15 @@ public final class ServerTls implements AutoCloseable {
     identity.close();
   }
 
-  /// Servers of the JDK keep one context forever, so this one passes on all calls.
+  /// A context that delegates all calls to the current context. It is needed because the JDK's
+  /// servers keep one context forever.
   private static final class Following extends SSLContext {
     Following(SSLContextSpi spi, Provider provider) {
       super(spi, provider, "TLS");
     }
   }
 
-  /// Passes on calls to the current context.
+  /// Delegates calls to the current context.
   private static final class Now extends SSLContextSpi {
     private final TlsIdentity identity;
 

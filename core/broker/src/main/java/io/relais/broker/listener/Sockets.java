@@ -36,9 +36,9 @@ import java.nio.channels.spi.SelectorProvider;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// Chooses between epoll and NIO for the event loops. The channels then use the same.
+/// Chooses between epoll and NIO for the event loops, and creates channels of the matching kind.
 public final class Sockets {
-  // The numbers of Linux.
+  // Values of Linux socket constants.
   private static final int SOL_SOCKET = 1;
   private static final int SO_BINDTODEVICE = 25;
   private static final int SO_MEMINFO = 55;
@@ -47,12 +47,12 @@ public final class Sockets {
 
   private Sockets() {}
 
-  /// The event loops use epoll on Linux, and NIO elsewhere.
+  /// Returns the I/O handler factory for event loops: epoll on Linux, and NIO elsewhere.
   public static IoHandlerFactory ioHandlers() {
     return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
   }
 
-  /// For the event loops of clients: adds [DirectReads] if the handlers use epoll.
+  /// Adds [DirectReads] if the handlers use epoll. For the event loops that serve clients.
   public static IoHandlerFactory withDirectReads(IoHandlerFactory handlers) {
     return executor -> {
       IoHandler handler = handlers.newHandler(executor);
@@ -70,7 +70,8 @@ public final class Sockets {
     return isEpoll(acceptor) ? () -> epoll(reach) : () -> nio(reach);
   }
 
-  /// Not as options of the bootstrap, which would only log a failure and then listen everywhere.
+  /// Sets the socket options directly on the channel. If they were bootstrap options, Netty would
+  /// only log a failure and then listen on all interfaces.
   private static ServerChannel epoll(Reach reach) {
     var channel = new EpollServerSocketChannel(reach.family());
     try {
@@ -108,21 +109,22 @@ public final class Sockets {
     return new NioServerSocketChannel(SelectorProvider.provider(), reach.family());
   }
 
-  /// For how long the other side has accepted nothing of what waits for it. Its system decides
-  /// that, long before our buffers show it.
+  /// Returns how long the peer has accepted none of the data that is waiting for it. TCP shows this
+  /// long before the broker's own buffers do.
   ///
   /// @return `Long.MAX_VALUE` if this channel cannot tell
   public static long stalledMillis(Channel channel) {
     if (!(channel instanceof EpollSocketChannel tcp) || !tcp.isActive()) {
       return Long.MAX_VALUE;
     }
-    // A dead peer is sent data again and again, and one that does not read still answers probes.
+    // Both values are needed: TCP keeps retransmitting to a dead peer, and a peer that is not
+    // reading still acknowledges window probes.
     EpollTcpInfo state = tcp.tcpInfo();
     return Math.max(state.lastDataSent(), state.lastAckRecv());
   }
 
-  /// Whether the other side has no room for more bytes, or does not answer; false if this channel
-  /// cannot tell.
+  /// Whether the peer has no room for more bytes or is not responding. Returns false if this
+  /// channel cannot tell.
   public static boolean hasUntaken(Channel channel) {
     if (!(channel instanceof EpollSocketChannel tcp) || !tcp.isActive()) {
       return false;
@@ -130,7 +132,8 @@ public final class Sockets {
     return tcp.tcpInfo().backoff() > 0;
   }
 
-  /// About how many bytes the socket would accept at once; 0 if this channel cannot tell.
+  /// Estimates how many bytes the socket would accept without blocking. Returns 0 if this channel
+  /// cannot tell.
   public static int sendRoomBytes(Channel channel) {
     if (!(channel instanceof UnixChannel) || !channel.isActive()) {
       return 0;
@@ -147,7 +150,8 @@ public final class Sockets {
       return 0; // before Linux 4.12, and in some sandboxes
     }
     int limit = info.get(3); // SK_MEMINFO_SNDBUF
-    int used = Math.max(info.get(2), info.get(5)); // WMEM_ALLOC of Unix sockets, WMEM_QUEUED of TCP
+    // WMEM_ALLOC for Unix sockets, WMEM_QUEUED for TCP
+    int used = Math.max(info.get(2), info.get(5));
     return Math.max(0, limit - used) / 8 * 7; // the kernel's overhead counts too
   }
 
@@ -159,8 +163,8 @@ public final class Sockets {
     return group instanceof IoEventLoopGroup io && io.isIoType(EpollIoHandler.class);
   }
 
-  /// Loads the parts of Netty that take longest, so that another thread can do that ahead of a
-  /// start.
+  /// Loads the parts of Netty that take longest to load, so that another thread can do this before
+  /// the node starts.
   public static void preload() {
     var unused =
         List.of(

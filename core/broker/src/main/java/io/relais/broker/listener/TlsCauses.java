@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Tells failed TLS handshakes apart. The JDK and BoringSSL have no codes for them, only texts.
+/// Classifies failed TLS handshakes by their exception messages, because the JDK and BoringSSL
+/// provide no error codes for them.
 final class TlsCauses {
   private static final String GIVE_CA =
       "Give it the CA file, and put the intermediate certificates into tls.certificate.";
@@ -39,7 +40,7 @@ final class TlsCauses {
     }
   }
 
-  /// The first that fits counts.
+  /// The known messages. The first match wins.
   private static final List<Known> KNOWN =
       List.of(
           new Known(
@@ -95,7 +96,7 @@ final class TlsCauses {
 
   private TlsCauses() {}
 
-  /// @param description its number in RFC 8446, 6
+  /// @param description the alert number, see RFC 8446, section 6
   static Cause ofAlert(int description) {
     String name =
         switch (description) {

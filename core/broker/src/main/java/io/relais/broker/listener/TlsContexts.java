@@ -8,7 +8,7 @@ import java.util.List;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// Where a listener gets TLS from: files, or the program that embeds the node.
+/// The source of a listener's TLS contexts: either files, or the program that embeds the node.
 sealed interface TlsContexts extends AutoCloseable permits TlsIdentity, ProvidedTlsContext {
   /// The JDK's context for a new connection.
   SslContext context();
@@ -21,7 +21,7 @@ sealed interface TlsContexts extends AutoCloseable permits TlsIdentity, Provided
     return List.of();
   }
 
-  /// Empty: it is not known.
+  /// Returns the server's certificate chain, or an empty list if it is unknown.
   default List<X509Certificate> chain() {
     return List.of();
   }

@@ -43,7 +43,7 @@ final class TlsGate extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    ReferenceCountUtil.release(message); // of a connection that was refused
+    ReferenceCountUtil.release(message); // input from a connection that was refused
   }
 
   @Override

@@ -28,22 +28,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The certificate and key of a listener. The files are read every two seconds and compared. So any
-/// kind of change works: overwriting a file, renaming one, or switching a link, as Kubernetes does.
-/// If new files do not work, the old ones stay in use. This is different for lists of revoked
-/// certificates: without them, no client certificate is trusted.
+/// The certificate and private key of a listener. The files are read and compared every two
+/// seconds, so any kind of change is detected: overwriting a file, renaming a file, or switching a
+/// symbolic link, as Kubernetes does. If the new files do not work, the old ones stay in use.
+/// Certificate revocation lists (CRLs) are the exception: if they cannot be read, no client
+/// certificate is trusted.
 ///
-/// Owner: a virtual thread writes the volatile fields, any thread reads them. Limits: those of
-/// [TlsFile], and [#CRL_BYTES_MAX] for the lists.
+/// Owner: a virtual thread writes the volatile fields, and any thread reads them. Limits: see
+/// [TlsFile], and [#CRL_BYTES_MAX] for CRLs.
 final class TlsIdentity implements TlsContexts {
   private static final Logger LOG = LoggerFactory.getLogger(TlsIdentity.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   private static final int CRL_BYTES_MAX = 32 << 20;
 
-  /// The current contents of the files, or why they cannot be read.
+  /// The current contents of the files, or the reason why they cannot be read.
   ///
-  /// @param crlFailure why there are no lists of revoked certificates
+  /// @param crlFailure why the CRL files cannot be read, or null
   private record FileSnapshot(
       @Nullable Contents contents,
       List<TlsFile> crl,
@@ -97,17 +98,17 @@ final class TlsIdentity implements TlsContexts {
   private final String listener;
   private final TlsSettings settings;
   private volatile SslContext context;
-  private volatile @Nullable X509TrustManager trust; // null: no client certificates
+  private volatile @Nullable X509TrustManager trust; // null if client certificates are not used
   private volatile @Nullable BoringSsl boringSsl;
   private FileSnapshot served;
   private volatile Material material;
   private FileSnapshot listed;
   private RevocationLists lists;
   private List<String> problems;
-  private @Nullable FileSnapshot unlisted; // lists that could not be read, once
+  private @Nullable FileSnapshot unlisted; // CRL files that have failed to load once
   private @Nullable Thread watcher;
 
-  /// @throws IOException with the file and the problem
+  /// @throws IOException with a message that names the file and the problem
   TlsIdentity(String listener, TlsSettings settings) throws IOException {
     this.listener = listener;
     this.settings = settings;
@@ -122,7 +123,7 @@ final class TlsIdentity implements TlsContexts {
     warnOfDates();
   }
 
-  /// Loads the native library, if it can serve these settings. Call it before [#watch].
+  /// Loads the native library, if it can serve these settings. Must be called before [#watch].
   @Override
   public void addBoringSsl() {
     boringSsl = new BoringSsl(listener, settings, material.identity, Instant.now());
@@ -139,9 +140,10 @@ final class TlsIdentity implements TlsContexts {
     return context;
   }
 
-  /// Checks the certificate of a client, because the JDK does not when it resumes a session.
+  /// Verifies the client's certificate, because the JDK skips verification when it resumes a
+  /// session.
   ///
-  /// @return null if the client has none
+  /// @return null if the client has no certificate
   @Override
   public @Nullable X509Certificate trustedClient(SSLSession session) throws CertificateException {
     X509TrustManager now = trust;
@@ -155,7 +157,8 @@ final class TlsIdentity implements TlsContexts {
               .toArray(X509Certificate[]::new);
       now.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
       return chain[0];
-    } catch (SSLPeerUnverifiedException e) { // it is optional, or the handshake would have failed
+      // the client certificate is optional, or the handshake would have failed
+    } catch (SSLPeerUnverifiedException e) {
       return null;
     }
   }
@@ -176,7 +179,7 @@ final class TlsIdentity implements TlsContexts {
     while (true) {
       try {
         Thread.sleep(POLL_INTERVAL);
-      } catch (InterruptedException unused) { // closed
+      } catch (InterruptedException unused) { // close() was called
         return;
       }
       rotateTicketKeys(Instant.now());
@@ -187,8 +190,8 @@ final class TlsIdentity implements TlsContexts {
         logged = true;
         continue;
       }
-      // Certificate and key are not replaced at the same moment. So an error counts only if it is
-      // still there at the next check.
+      // The certificate and the key are not replaced at the same moment, so an error counts only if
+      // it is still there at the next check.
       boolean again = now.sameAs(failed);
       if (again && logged) {
         continue;
@@ -219,7 +222,8 @@ final class TlsIdentity implements TlsContexts {
               listener,
               e.getMessage());
         }
-      } catch (RuntimeException e) { // a provider that stumbles over a file must not end the watch
+        // a security provider that fails on a file must not stop the watcher
+      } catch (RuntimeException e) {
         failed = now;
         logged = true;
         LOG.warn("listener {}: the changed TLS files are not used", listener, e);
@@ -233,8 +237,9 @@ final class TlsIdentity implements TlsContexts {
     }
   }
 
-  /// Applies lists that have changed or expired. If they cannot be read twice in a row, no client
-  /// certificate is trusted. Once is not enough, because a file may just be changing.
+  /// Applies CRLs that have changed or expired. If loading them fails twice in a row, no client
+  /// certificate is trusted. A single failure is tolerated, because a file may be in the middle of
+  /// an update.
   private void checkRevocationLists(FileSnapshot now) {
     if (settings.crl().isEmpty()) {
       return;
@@ -255,7 +260,8 @@ final class TlsIdentity implements TlsContexts {
       lists = next;
       problems = currentProblems;
       warn(currentProblems);
-    } catch (IOException | RuntimeException e) { // a provider must not end the watch
+      // a failing security provider must not stop the watcher
+    } catch (IOException | RuntimeException e) {
       LOG.warn("listener {}: the changed certificate revocation lists are not used", listener, e);
     }
   }
@@ -294,7 +300,8 @@ final class TlsIdentity implements TlsContexts {
     }
   }
 
-  /// This is no reason not to serve: the clock may be wrong, and many devices check no dates.
+  /// Warns if the certificate has expired or is not valid yet. The certificate is still served,
+  /// because the clock may be wrong and many devices do not check dates.
   private void warnOfDates() {
     Instant begin = material.own().getNotBefore().toInstant();
     if (material.hasExpired() || begin.isAfter(Instant.now())) {
@@ -309,7 +316,7 @@ final class TlsIdentity implements TlsContexts {
 
   /// The contents of the certificate and key files.
   ///
-  /// @param authorities of client certificates
+  /// @param authorities the CAs for client certificates
   private record Material(Identity identity, List<X509Certificate> authorities) {
     X509Certificate own() {
       return identity.chain().getFirst();

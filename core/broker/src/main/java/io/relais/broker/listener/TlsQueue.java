@@ -11,20 +11,21 @@ import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Gives the TLS clients of a loop their turns, and has their answers computed on another thread,
-/// so that connected clients do not wait for that.
+/// Lets the TLS clients of a loop take turns at the handshake. Each [ServerHello] is computed on
+/// another thread, so that connected clients do not have to wait for it.
 ///
-/// Only clients that have sent a whole record wait here, and a turn ends with the answer. So silent
-/// or slow clients do not block others.
+/// Only clients that have sent a complete record wait here, and a turn ends when the response is
+/// computed, so silent or slow clients do not block others.
 ///
-/// Owner: the event loop. Limits: [#COMPUTING_MAX] answers at once. If many clients wait, the
-/// [ConnectionAcceptor] accepts no more. Their first bytes count as memory of clients before login.
+/// Owner: the event loop. Limits: [#COMPUTING_MAX] responses are computed at a time. If many
+/// clients are waiting, the [ConnectionAcceptor] stops accepting. The first bytes of waiting
+/// clients are charged to the memory budget for clients that have not logged in.
 final class TlsQueue {
   static final int COMPUTING_MAX = 8;
 
-  /// The time between turns while the clients that had theirs pile up before login. More of them
-  /// would crowd those out, and a full stop would let clients that never finish lock all others
-  /// out.
+  /// The pause between turns while the memory budget for clients that have not logged in is half
+  /// full. Admitting clients faster would evict those that already had their turn. Stopping
+  /// completely would let clients that never finish lock out all others.
   static final long CROWDED_PAUSE_MILLIS = 10;
 
   private final EventLoop loop;
@@ -35,7 +36,7 @@ final class TlsQueue {
   private int computing;
   private boolean isScheduled;
 
-  /// @param waitingChanged learns by how much the number of waiting clients changes
+  /// @param waitingChanged receives each change in the number of waiting clients
   TlsQueue(EventLoop loop, Executor threads, HeldMemory strangers, IntConsumer waitingChanged) {
     this.loop = loop;
     this.threads = threads;
@@ -43,8 +44,8 @@ final class TlsQueue {
     this.waitingChanged = waitingChanged;
   }
 
-  /// @param turn may call [#compute]. It never runs at once, because the end of the connection may
-  ///   be the next thing to read
+  /// @param turn a task that may call [#compute]. It never runs immediately, because the next read
+  ///   may show that the client has disconnected
   void add(Runnable turn) {
     waiting.add(turn);
     waitingChanged.accept(1);
@@ -82,7 +83,7 @@ final class TlsQueue {
     schedule();
   }
 
-  /// @param callback runs on the loop, with null if the work has failed
+  /// @param callback runs on the loop with the result, or with null if the work has failed
   void compute(Supplier<@Nullable ServerHello> work, Consumer<@Nullable ServerHello> callback) {
     computing++;
     threads.execute(

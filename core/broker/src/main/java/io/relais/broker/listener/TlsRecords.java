@@ -16,26 +16,26 @@ public final class TlsRecords {
   /// The header, IV, MAC and padding of AES-CBC with SHA-384. Other cipher suites need less.
   private static final int RECORD_OVERHEAD_BYTES = 5 + 16 + 48 + 16;
 
-  private static final int WEBSOCKET_HEADER_BYTES = 4; // of a frame that fits into a record
+  private static final int WEBSOCKET_HEADER_BYTES = 4; // for a frame that fits into one record
 
   private final int contentBytesMax;
   private final int framingBytes;
 
-  /// @param recordBytes the size of a record on the wire
+  /// @param recordBytes the maximum size of a record on the wire
   TlsRecords(int recordBytes, boolean isWebSocket) {
     this.contentBytesMax = recordBytes - RECORD_OVERHEAD_BYTES;
     this.framingBytes = isWebSocket ? WEBSOCKET_HEADER_BYTES : 0;
   }
 
-  /// The size of a write on the wire. Two neighboring records together exceed the limit, which
-  /// bounds their number.
+  /// Returns an upper bound for the size of a write on the wire. The number of records is bounded,
+  /// because any two adjacent records together exceed the size limit.
   int encryptedBytesMax(int bytes) {
     return bytes + (2 * (bytes / contentBytesMax) + 3) * RECORD_OVERHEAD_BYTES;
   }
 
-  /// Finds the end of the next record of a write.
+  /// Finds the end of the next record in a write.
   ///
-  /// @param from the beginning of a packet
+  /// @param from the start of a packet
   /// @param end the end of the write. The last packet may lack its payload, which follows in a
   ///   separate buffer
   int endOfRecord(byte[] packets, int from, int end) {

@@ -9,17 +9,19 @@ import org.jspecify.annotations.Nullable;
 /// The TLS configuration of a listener. The files are read when the listener opens, and again when
 /// they change.
 ///
-/// @param certificate the server's certificate and those of its authorities, see [Identity#of]
-/// @param key its private key
-/// @param ca the authorities of client certificates, and intermediate certificates of the server
+/// @param certificate the server's certificate and the certificates of its CAs, see [Identity#of]
+/// @param key the server's private key
+/// @param ca the CAs for client certificates, and the server's intermediate certificates
 /// @param clientCertificate whether clients need a certificate
-/// @param versions `TLSv1.2`, `TLSv1.3`; empty: both
+/// @param versions `TLSv1.2`, `TLSv1.3`, or empty for both
 /// @param usernameFrom the part of the client certificate that becomes the user name
-/// @param crl PEM or DER files with lists of revoked certificates; empty: revocation is not checked
-/// @param caDirectory more of `ca`, see [TlsFile#readHashed]
-/// @param keyPasswordFile null: the key has no password
-/// @param ciphers see [CipherSuites#chosen]
-/// @param context of a program, in place of all files
+/// @param crl PEM or DER files with certificate revocation lists. If empty, revocation is not
+///   checked
+/// @param caDirectory a directory with certificates that are used in addition to `ca`, see
+///   [TlsFile#readHashed]
+/// @param keyPasswordFile the file with the private key's password, or null if the key has none
+/// @param ciphers the cipher suites, see [CipherSuites#chosen]
+/// @param context a context from the embedding program, which replaces all the files, or null
 public record TlsSettings(
     Path certificate,
     Path key,
@@ -87,7 +89,7 @@ public record TlsSettings(
     }
   }
 
-  /// With plain files and the usual cipher suites.
+  /// Creates settings with the default cipher suites, and without a CA directory or a key password.
   public TlsSettings(
       Path certificate,
       Path key,

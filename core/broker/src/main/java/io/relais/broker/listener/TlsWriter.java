@@ -13,13 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes packets to a TLS channel in the records that [TlsRecords] chooses.
 ///
-/// Netty's [SslHandler] makes one record of each buffer, but needs several objects and another
-/// buffer for each. So where it can, this class encrypts the records into one buffer itself.
+/// Netty's [SslHandler] turns each buffer into one record, but allocates several objects and
+/// another buffer for each record. So where possible, this class encrypts the records into a single
+/// buffer itself.
 ///
 /// Owner: the channel's loop.
 public final class TlsWriter {
   public interface Allocator {
-    /// @return null if there is not enough direct memory. Then the connection ends
+    /// @return null if there is not enough direct memory, in which case the connection ends
     @Nullable ByteBuf allocate(int bytes);
   }
 
@@ -39,12 +40,14 @@ public final class TlsWriter {
     this.engine = tls.engine();
     this.isWebSocket = listener.transport().isWebSocket();
     this.records = new TlsRecords(listener.tlsRecordBytes(), isWebSocket);
-    // Unlike the native engine, that of the JDK wants room for a full record, whatever the input.
+    // Unlike the native engine, the JDK's engine requires room for a full-size record, however
+    // small the input is.
     this.reserveBytes =
         engine instanceof ReferenceCounted ? 0 : engine.getSession().getPacketBufferSize();
   }
 
-  /// From now on, each buffer that is written to the channel begins a new record.
+  /// Creates a writer for the channel. From then on, each buffer that is written to the channel
+  /// starts a new record.
   ///
   /// @return null if the channel does not use TLS
   public static @Nullable TlsWriter takeOver(Channel channel, Allocator allocator) {
@@ -56,10 +59,11 @@ public final class TlsWriter {
     return new TlsWriter(channel, allocator, tls);
   }
 
-  /// Writes all records but the last one, which the caller must write to the channel.
+  /// Writes all records except the last one, which the caller must write to the channel.
   ///
-  /// @param packets a copy of the array. Afterwards, only the last record is readable
-  /// @param isFlushed whether all earlier writes were flushed, so that the handler holds none
+  /// @param packets a copy of `array`. Afterwards, only the last record is readable
+  /// @param isFlushed whether all earlier writes were flushed, so that the `SslHandler` has no
+  ///   pending writes
   public void writeAllButLast(ByteBuf packets, byte[] array, boolean isFlushed) {
     int end = packets.writerIndex();
     int at =
@@ -76,10 +80,11 @@ public final class TlsWriter {
     return second < end && records.endOfRecord(array, second, end) < end;
   }
 
-  /// Encrypts and writes records until the last one. It stops earlier during a handshake, and if
-  /// the engine takes only a part of a record, as for a client that has asked for smaller ones.
+  /// Encrypts and writes all records except the last one. Stops early during a handshake, or if the
+  /// engine consumes only part of a record, as it does for a client that has requested smaller
+  /// records.
   ///
-  /// @return the beginning of the first record that is not completely written
+  /// @return the start of the first record that is not completely written
   private int encrypt(ByteBuf packets, byte[] array) {
     int end = packets.writerIndex();
     int capacity = records.encryptedBytesMax(end) + reserveBytes;

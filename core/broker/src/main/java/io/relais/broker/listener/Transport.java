@@ -16,8 +16,8 @@ public enum Transport {
     this.web = web;
   }
 
-  /// The approximate memory of a connection before login: the TLS engine with an incomplete record,
-  /// and the head of an HTTP request.
+  /// Estimates the memory that a connection needs before login: the TLS engine with an incomplete
+  /// record, and the head of an HTTP request.
   public int strangerBytes() {
     return (secure ? 48 * 1024 : 0) + (web ? RequestHead.BYTES_MAX : 0);
   }

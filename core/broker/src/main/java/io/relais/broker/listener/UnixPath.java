@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The file of a Unix domain socket. It remains after a process is killed. So if no process answers
-/// on it, it is deleted before a listener uses the path.
+/// The file of a Unix domain socket. The file remains after a process is killed, so a listener
+/// deletes it before using the path, provided that no process is listening on it.
 ///
 /// Owner: the thread that opens and closes the listener.
 final class UnixPath {
@@ -30,7 +30,9 @@ final class UnixPath {
     this.path = path;
   }
 
-  /// @throws IOException if a process uses it, or if it is not a socket
+  /// Deletes a stale socket file.
+  ///
+  /// @throws IOException if a process is using the socket, or if the file is not a socket
   void clear() throws IOException {
     BasicFileAttributes attributes;
     try {
@@ -45,14 +47,14 @@ final class UnixPath {
       throw new IOException(
           "another process is using the socket"
               + (probe.isConnected() ? ", which accepts connections" : ""));
-    } catch (ConnectException e) { // refused: its process is gone
+    } catch (ConnectException e) { // connection refused, so the socket's process has exited
       Files.delete(path);
       LOG.info("Removed {}, which a stopped process had left behind", path);
     }
   }
 
-  /// Removes the permissions of other users. Call it after the socket was created. On Windows, the
-  /// socket keeps the permissions that it inherits from its directory.
+  /// Removes the permissions of other users. Must be called after the socket was created. On
+  /// Windows, the socket keeps the permissions that it inherits from its directory.
   void restrict() throws IOException {
     if (PrivateFiles.isPosix(path)) {
       Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));

@@ -28,7 +28,7 @@ final class WebSocketFrames extends ChannelDuplexHandler {
   private static final int FIN = 0x80;
   private static final int MASKED = 0x80;
   private static final int CONTROL_BYTES_MAX = 125;
-  private static final int HEADER_BYTES_MAX = 10; // of a frame that we send
+  private static final int HEADER_BYTES_MAX = 10; // for outgoing frames
 
   private static final int NORMAL = 1000;
   private static final int PROTOCOL_ERROR = 1002;
@@ -46,19 +46,20 @@ final class WebSocketFrames extends ChannelDuplexHandler {
   private final byte[] control = new byte[CONTROL_BYTES_MAX];
   private int controlBytes;
 
-  /// Whether the last fragment of a message is missing.
+  /// Whether a fragmented message has started and its last fragment has not arrived yet.
   private boolean inMessage;
 
   /// Whether a close frame was sent. After that, nothing is read or written.
   private boolean closing;
 
-  /// The number of missing bytes of the current outgoing packet.
+  /// The number of bytes of the current outgoing packet that have not been written yet.
   private int unwritten;
 
   /// The payload of a PONG that waits for the end of the current outgoing packet.
   private byte @Nullable [] delayedPong;
 
-  /// With TLS, a header in a buffer of its own would also be a record of its own.
+  /// Whether the channel uses TLS, where a frame header in a separate buffer would become a
+  /// separate TLS record.
   private final boolean isSecure;
 
   WebSocketFrames(boolean isSecure) {
@@ -191,18 +192,19 @@ final class WebSocketFrames extends ChannelDuplexHandler {
     inPayload = false;
     switch (opcode) {
       case PING -> {
-        if (unwritten > 0) { // only the latest ping needs an answer
+        if (unwritten > 0) { // only the latest ping needs a response
           delayedPong = Arrays.copyOf(control, controlBytes);
-        } else if (ctx.channel().isWritable()) { // a client that does not read gets no answers
+        } else if (ctx.channel().isWritable()) { // a client that does not read gets no PONG
           var unused = ctx.writeAndFlush(frame(ctx, PONG, control, controlBytes));
         }
       }
-      case PONG -> {} // was not asked for
+      case PONG -> {} // unsolicited
       default -> end(ctx, closeCode());
     }
   }
 
-  /// The code for the answer to a close frame: the same code, if it is allowed.
+  /// Returns the status code for the response to a close frame: the client's code, if that code is
+  /// allowed.
   private int closeCode() {
     if (controlBytes == 0) {
       return NORMAL;
@@ -221,7 +223,8 @@ final class WebSocketFrames extends ChannelDuplexHandler {
     LingeringClose.say(ctx.channel(), ctx.writeAndFlush(closeFrame(ctx, code)));
   }
 
-  /// Empty in the middle of an outgoing frame, where the client would take it for payload.
+  /// Returns a close frame. In the middle of an outgoing frame, returns an empty buffer instead,
+  /// because the client would mistake the close frame for payload.
   private ByteBuf closeFrame(ChannelHandlerContext ctx, int code) {
     if (unwritten > 0) {
       return Unpooled.EMPTY_BUFFER;
@@ -309,8 +312,8 @@ final class WebSocketFrames extends ChannelDuplexHandler {
     }
   }
 
-  /// Sends the close frame only if the socket accepts it at once. A client that does not read must
-  /// not keep the connection open.
+  /// Sends the close frame only if the socket accepts it immediately, so that a client that does
+  /// not read cannot keep the connection open.
   @Override
   public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
     if (!closing && ctx.channel().isActive()) {

@@ -35,10 +35,11 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Answers the HTTP request of a WebSocket client: with an upgrade to MQTT, or with an error and
-/// its reason. After an upgrade, [WebSocketFrames] replaces the HTTP handlers.
+/// Responds to the HTTP request of a WebSocket client, either with an upgrade to MQTT or with an
+/// error and its reason. After an upgrade, [WebSocketFrames] replaces the HTTP handlers.
 ///
-/// Owner: the channel's loop. Limits: [#LINE_BYTES_MAX], [#HEADER_BYTES_MAX]. A body is ignored.
+/// Owner: the channel's loop. Limits: [#LINE_BYTES_MAX], [#HEADER_BYTES_MAX]. A request with a body
+/// is refused.
 final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
   private static final int LINE_BYTES_MAX = 4 * 1024;
   private static final int HEADER_BYTES_MAX = 16 * 1024;
@@ -48,10 +49,11 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
           + " The dashboard uses a different port.";
   static final Cause MALFORMED = new Cause("its HTTP request is malformed", ADVICE);
 
-  /// Both sides append this text to the key, see RFC 6455 section 1.3.
+  /// Both sides append this string to the key, see RFC 6455 section 1.3.
   private static final String GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
-  /// The second name is from before 3.1.1. [MQTT-6.0.0-3]
+  /// The accepted subprotocols. `mqttv3.1` is the name that was used before MQTT 3.1.1.
+  /// [MQTT-6.0.0-3]
   private static final List<String> SUBPROTOCOLS = List.of("mqtt", "mqttv3.1");
 
   /// The dashboard offers only this subprotocol, followed by the node's ID, to find out whether an
@@ -244,7 +246,8 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
             acceptance(headers.get(HttpHeaderNames.SEC_WEBSOCKET_KEY)))
         .set(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, subprotocol(headers)); // [MQTT-6.0.0-4]
     ChannelFuture sent = ctx.writeAndFlush(response);
-    if (!SUBPROTOCOLS.contains(subprotocol(headers))) { // a probe, which counts like a health check
+    // a node probe, which is counted like a health check
+    if (!SUBPROTOCOLS.contains(subprotocol(headers))) {
       refused = true;
       var unused = handshake.count(Refusal.ABANDONED, null);
       LingeringClose.say(ctx.channel(), sent);
@@ -262,7 +265,8 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
             headers.names(),
             headers.get(HttpHeaderNames.HOST)));
     pipeline.remove(this);
-    pipeline.remove(HttpServerCodec.class); // hands what came after the request to the frames
+    // passes any bytes after the request on to WebSocketFrames
+    pipeline.remove(HttpServerCodec.class);
   }
 
   private static String acceptance(String key) {

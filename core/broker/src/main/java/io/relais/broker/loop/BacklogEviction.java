@@ -6,15 +6,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Makes room in the budget for waiting messages, at the expense of the sessions that hold most.
+/// Frees space in the memory budget for waiting messages by dropping messages from the largest
+/// backlogs.
 ///
-/// It works in rounds of one task for each loop. The first round finds the size of the largest
-/// backlog. Each further round cuts all backlogs to a little less than the largest, until the
-/// budget has room. Loops stop reading from publishers meanwhile.
+/// It works in rounds, each of which runs one task on every loop. The first round finds the size of
+/// the largest backlog. Each further round cuts all backlogs to a little less than that size, until
+/// the budget has room. Meanwhile, the loops stop reading from publishers.
 ///
 /// Owner: any loop.
 final class BacklogEviction {
-  /// A round cuts off this part of the largest backlog.
+  /// Each round cuts `1 / STEPS` off the largest backlog.
   private static final int STEPS = 16;
 
   private final List<MessageMemory> loops = new CopyOnWriteArrayList<>();

@@ -9,27 +9,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The buffers that the connections of a loop share: some for the duration of one call, and arrays
-/// that they borrow.
+/// The buffers that the connections of a loop share: scratch buffers that are valid for one call,
+/// and arrays that connections borrow.
 ///
-/// Owner: the loop. Any thread may call [#borrowedBytes]. Limits: spare arrays count in a budget of
-/// the node, and are kept only while they are needed.
+/// Owner: the loop. Any thread may call [#borrowedBytes]. Limits: spare arrays count against a
+/// node-wide budget, and are kept only while they are needed.
 public final class BufferPool {
   static final int OUTPUT_BYTES = 256 * 1024;
   private static final int INPUT_BYTES = 256 * 1024;
   private static final int ARRAY_BYTES = 1024;
-  private static final int ARRAY_CLASSES = 12; // 1 KiB to 2 MiB
+  private static final int ARRAY_CLASSES = 12; // size classes from 1 KiB to 2 MiB
   private static final int CLOSELY_BYTES = 512 * 1024;
-  private static final int SPARE_BYTES_MAX = 4 << 20; // of each class
+  private static final int SPARE_BYTES_MAX = 4 << 20; // per size class
 
   private final byte[] input = new byte[INPUT_BYTES];
   private final ByteBuf output = Unpooled.directBuffer(OUTPUT_BYTES, OUTPUT_BYTES);
   private final PublishView publish = new PublishView();
   private final AckView ack = new AckView();
   private final List<ArrayDeque<byte[]>> spare = new ArrayList<>();
-  private final AtomicLong borrowedBytes = new AtomicLong(); // only the loop adds
+  private final AtomicLong borrowedBytes = new AtomicLong(); // only the loop writes this
 
-  private final int[] unneeded = new int[ARRAY_CLASSES]; // the fewest spares since the last trim
+  // per size class, the lowest number of spare arrays since the last trim
+  private final int[] unneeded = new int[ARRAY_CLASSES];
   private final SharedBudget.Share spareBudget;
 
   public BufferPool(SharedBudget.Share spareBudget) {
@@ -83,12 +84,12 @@ public final class BufferPool {
     return array;
   }
 
-  /// The size of all borrowed arrays. Any thread.
+  /// Returns the total size of all borrowed arrays. May be called from any thread.
   public long borrowedBytes() {
     return borrowedBytes.getOpaque();
   }
 
-  /// Removes a borrowed array from the count, but does not lend it again.
+  /// Stops counting an array as borrowed, without returning it to the pool.
   public void forget(byte[] array) {
     borrowedBytes.setOpaque(borrowedBytes.getPlain() - array.length);
   }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes the bytes of an [Outbox]. On Linux, plain connections write directly to the socket.
-/// Everything else is copied to direct memory and goes through the Netty channel: TLS, WebSocket,
-/// and what the socket does not accept at once.
+/// Writes the bytes of an [Outbox]. On Linux, plain connections write directly to the socket. All
+/// other output is copied to direct memory and goes through the Netty channel: TLS, WebSocket, and
+/// any bytes that the socket does not accept immediately.
 ///
 /// Owner: the connection's loop.
 final class ChannelOutput {
@@ -26,11 +26,11 @@ final class ChannelOutput {
   private final DirectMemory.Reader client;
   private final @Nullable TlsWriter tls;
   private long passedOnBytes;
-  private boolean unflushed; // something was written to the channel
-  private @Nullable Socket socket; // of a channel without TLS or WebSocket
+  private boolean unflushed; // whether anything was written to the channel since the last flush
+  private @Nullable Socket socket; // set only for a channel without TLS or WebSocket
   private boolean knowsSocket;
 
-  /// @param client is crowded out if there is no direct memory for its output
+  /// @param client the client to disconnect if there is no direct memory for its output
   ChannelOutput(Channel channel, BufferPool buffers, DirectMemory.Reader client) {
     this.channel = channel;
     this.buffers = buffers;
@@ -44,7 +44,8 @@ final class ChannelOutput {
     return pending == null ? 0 : pending.totalPendingWriteBytes();
   }
 
-  /// The number of bytes that the client has accepted through the channel or in slices.
+  /// Returns the number of bytes that the client has accepted, counting writes through the channel
+  /// and writes by [#writePayload].
   long takenBytes() {
     return passedOnBytes - unsentBytes();
   }
@@ -54,9 +55,9 @@ final class ChannelOutput {
     return socket() != null;
   }
 
-  /// Writes as much as the socket accepts at once.
+  /// Writes as much as the socket accepts without blocking.
   ///
-  /// @return the number of accepted bytes; all of them if the socket is broken
+  /// @return the number of bytes accepted, or `length` if the socket is broken
   int writeToSocket(byte[] from, int start, int length) {
     Socket direct = socket();
     if (direct == null) {
@@ -76,15 +77,15 @@ final class ChannelOutput {
       }
       return sent;
     } catch (IOException e) {
-      channel.close(); // as the channel does itself when it cannot write
+      channel.close(); // the channel does the same when a write fails
       return length;
     }
   }
 
-  /// Writes a part of a payload: as much as the socket accepts at once, and then one slice through
-  /// the channel.
+  /// Writes part of a payload: as much as the socket accepts without blocking, and then one slice
+  /// through the channel.
   ///
-  /// @return the number of written bytes
+  /// @return the number of bytes written
   int writePayload(byte[] payload, int start, int length, int sliceBytes) {
     int taken = writeToSocket(payload, start, length);
     passedOnBytes += taken;
@@ -106,7 +107,7 @@ final class ChannelOutput {
     }
   }
 
-  /// Writes the last packets, and then closes our side of the connection.
+  /// Writes the last packets, and then closes the broker's side of the connection.
   void writeLastPackets(byte[] packets, int length) {
     ByteBuf copy = copy(packets, 0, length);
     if (copy != null) {
@@ -143,7 +144,7 @@ final class ChannelOutput {
     return buffer;
   }
 
-  /// @return null if there is not enough direct memory. Then the connection ends
+  /// @return null if there is not enough direct memory, in which case the connection ends
   private @Nullable ByteBuf allocate(int bytes) {
     try {
       return channel.alloc().directBuffer(bytes);
@@ -154,9 +155,10 @@ final class ChannelOutput {
     }
   }
 
-  /// With TLS, splits a copy of a whole array into records.
+  /// With TLS, splits the packets into records and writes all but the last record. `copy` must
+  /// contain the packets from the start of the array.
   ///
-  /// @return the same buffer, with what the caller must still write
+  /// @return `copy`, whose readable bytes the caller must still write
   private ByteBuf writeAllButLastRecord(ByteBuf copy, byte[] packets) {
     if (tls != null) {
       tls.writeAllButLast(copy, packets, !unflushed);
@@ -164,8 +166,8 @@ final class ChannelOutput {
     return copy;
   }
 
-  /// The socket, if we can write to it directly. This is decided at the first write, because
-  /// handlers of the handshake may still be there earlier.
+  /// Returns the socket if it can be written to directly, and null otherwise. This is decided at
+  /// the first write, because before then the handshake's handlers may still be in the pipeline.
   private @Nullable Socket socket() {
     if (!knowsSocket) {
       knowsSocket = true;

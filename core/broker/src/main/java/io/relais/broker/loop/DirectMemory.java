@@ -7,25 +7,26 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 
-/// Watches the clients whose sockets have not accepted all of their output. That output is in
-/// direct memory.
+/// Tracks the clients whose sockets have not accepted all of their output. The unsent output is
+/// held in direct memory.
 ///
-/// When it fills a quarter of its budget, memory is *scarce*, and each [Outbox] passes on only a
-/// few KiB at a time. So it takes thousands of such clients to fill the rest. From three quarters
-/// on, clients that have stopped reading are disconnected, and at the limit, also the slowest
-/// others.
+/// When the unsent output fills a quarter of its budget, memory counts as *scarce*, and each
+/// [Outbox] passes on only a few KiB at a time. It then takes thousands of such clients to fill the
+/// rest. Above three quarters, clients that have stopped reading are disconnected. At the limit,
+/// the slowest of the other clients are disconnected too.
 ///
 /// Owner: the loop whose clients it disconnects.
 final class DirectMemory {
-  /// A client that accepts nothing for this long has stopped reading.
+  /// A client that accepts no bytes for this long counts as having stopped reading.
   static final long STOPPED_MILLIS = 2_000;
 
-  /// The same for a client that only makes others wait for [MessageMemory], which is less urgent.
+  /// Like [#STOPPED_MILLIS], but for a client that only makes other clients wait for
+  /// [MessageMemory], which is less urgent.
   static final long STALLED_MILLIS = 10_000;
 
   /// A client with unsent output.
   interface Reader {
-    /// How long the client has accepted nothing.
+    /// Returns how long the client has accepted no bytes.
     long idleMillis(long nowMillis);
 
     /// Whether a payload is being written in slices.
@@ -53,7 +54,7 @@ final class DirectMemory {
     return budget.usedBytes() > budget.bytesMax() / 4;
   }
 
-  /// The unsent output of a client has changed its size.
+  /// Called when the size of a client's unsent output has changed.
   void onUnsent(Reader reader, long bytesBefore, long bytes) {
     budget.charge(bytes - bytesBefore);
     bytesOfLoop += bytes - bytesBefore;
@@ -86,7 +87,7 @@ final class DirectMemory {
             .toList();
     boolean wasFull = budget.isFull();
     for (Idle idle : longestFirst) {
-      // If this loop has less than its part, the other loops must make room.
+      // If this loop uses less than its share of the budget, the other loops must make room.
       boolean mustShrink = wasFull && bytesOfLoop > budget.bytesMax() / 4 * 3 / messages.loops();
       boolean blocksOutput = isNearlyFull() && (mustShrink || idle.millis >= STOPPED_MILLIS);
       boolean blocksPayloads =

@@ -10,10 +10,12 @@ public final class HugePackets {
   /// Smaller packets are not checked.
   public static final int BYTES_MIN = 2 << 20;
 
-  /// The packet, its message, two copies for the store's write, and a page that is being read.
+  /// The number of copies of a packet on a single node: the packet, its message, two copies for the
+  /// store's write, and a page that is being read.
   private static final int COPIES = 5;
 
-  /// A cluster adds the log entry, its decoded message, and the entries of other nodes.
+  /// The number of copies in a cluster, which adds the log entry, its decoded message, and the
+  /// entries of other nodes.
   private static final int CLUSTER_COPIES = 8;
 
   private final long heapBytes;
@@ -21,8 +23,9 @@ public final class HugePackets {
   private final NodeBudgets budgets;
   private final LongSupplier usedBytes;
 
-  /// @param heapBytes of the JVM, even if an embedded broker has smaller budgets
-  /// @param usedBytes the memory of the store, of incomplete packets and of collected output
+  /// @param heapBytes the heap size of the JVM, even if an embedded broker has smaller budgets
+  /// @param usedBytes returns the memory used by the store, by incomplete packets and by buffered
+  ///   output
   public HugePackets(
       long heapBytes, boolean isClustered, NodeBudgets budgets, LongSupplier usedBytes) {
     this.heapBytes = heapBytes;
@@ -31,10 +34,10 @@ public final class HugePackets {
     this.usedBytes = usedBytes;
   }
 
-  /// The size of the largest packet that fits at the moment.
+  /// Returns the size of the largest packet that currently fits.
   ///
   /// @param heldBytes the part of the used memory that belongs to this packet
-  /// @param storedCopies how often the store writes the payload; at least 1
+  /// @param storedCopies how many times the store writes the payload, at least 1
   public long bytesMax(int heldBytes, int storedCopies) {
     // Every node of a cluster handles the message, and another node's budget may be full.
     long waiting = isClustered ? budgets.messages.bytesMax() : budgets.messages.usedBytes();

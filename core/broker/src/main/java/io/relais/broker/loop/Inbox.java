@@ -6,17 +6,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The tasks that bring messages to a loop. An event loop reads its sockets before it runs its
-/// tasks, so a new PUBLISH would overtake messages that were acknowledged before it was sent. The
-/// loop can see whether its inbox has such messages.
+/// The queue of tasks that bring messages to a loop. An event loop reads its sockets before it runs
+/// its tasks, so a new PUBLISH could overtake messages that were acknowledged before it was sent.
+/// To prevent this, the loop can check whether its inbox holds such messages.
 ///
-/// Owner: any thread adds tasks, and the loop runs them. Limits: those of the senders.
+/// Owner: any thread adds tasks, and the loop runs them. Limits: the senders limit how much they
+/// add.
 public final class Inbox {
   private static final Logger LOG = LoggerFactory.getLogger(Inbox.class);
 
   private final Executor loop;
   private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger size = new AtomicInteger(); // never less than the queue's
+  private final AtomicInteger size = new AtomicInteger(); // never less than the size of the queue
   private final Runnable run = this::run;
   private boolean isRunning;
 
@@ -24,13 +25,14 @@ public final class Inbox {
     this.loop = loop;
   }
 
-  /// The caller must [#wake] the loop afterwards.
+  /// Adds a task. The caller must [#wake] the loop afterwards.
   public void add(Runnable task) {
     size.incrementAndGet();
     tasks.add(task);
   }
 
-  /// The added tasks run before any task that the caller gives the event loop after this call.
+  /// Schedules the added tasks. They run before any task that the caller submits to the event loop
+  /// after this call.
   public void wake() {
     loop.execute(run);
   }
@@ -60,7 +62,7 @@ public final class Inbox {
   private static void runOne(Runnable task) {
     try {
       task.run();
-    } catch (RuntimeException e) { // must not hold up the tasks behind it
+    } catch (RuntimeException e) { // one failure must not block the remaining tasks
       LOG.error("Messages for an event loop were lost because of an internal error", e);
     }
   }

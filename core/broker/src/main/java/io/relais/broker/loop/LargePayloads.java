@@ -9,19 +9,20 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// The large payloads that a node keeps in memory for its subscribers. Equal payloads share one
-/// array, which counts once. They are compared by content, because each read from the store yields
-/// a new array.
+/// array, which is charged only once. Payloads are compared by content, because each read from the
+/// store yields a new array.
 ///
-/// Owner: any loop. Its lock is never held while a payload is read.
+/// Owner: any loop. The lock is never held while a payload is read.
 final class LargePayloads {
-  /// For smaller payloads, the lookup would cost more than it saves.
+  /// The smallest payload that is shared. For smaller payloads, the lookup would cost more than it
+  /// saves.
   static final int BYTES_MIN = 4096;
 
   private static final class Entry {
     final byte[] payload;
     final long checksum;
     int holders;
-    int senders; // the holders that are writing it to a socket
+    int senders; // the number of holders that are writing the payload to a socket
 
     Entry(byte[] payload, long checksum) {
       this.payload = payload;
@@ -35,7 +36,8 @@ final class LargePayloads {
   private volatile long wantedAtMillis;
 
   /// @param isSender whether the caller is writing the payload to a socket
-  /// @return the array that the caller must keep instead of its own, and later [#release]
+  /// @return the shared array, which the caller must keep instead of its own array and later pass
+  ///   to [#release]
   byte[] hold(byte[] payload, boolean isSender, Share budget) {
     Entry found = find(payload);
     synchronized (this) {
@@ -66,7 +68,7 @@ final class LargePayloads {
     }
   }
 
-  /// The size of the different payloads that are being written to sockets.
+  /// Returns the total size of the distinct payloads that are being written to sockets.
   long sendingBytes() {
     return sendingBytes;
   }
@@ -88,7 +90,7 @@ final class LargePayloads {
     return wantedAtMillis;
   }
 
-  /// The entry with this content, or else a new entry that is not registered.
+  /// Returns the entry with the same content, or a new, unregistered entry if there is none.
   private Entry find(byte[] payload) {
     Entry same = withArray(payload);
     if (same != null) {

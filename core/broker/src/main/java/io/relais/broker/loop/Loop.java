@@ -36,11 +36,12 @@ import org.slf4j.LoggerFactory;
 /// Owner: its event loop. Any thread may call [#waitsForRelief] and [#controlCharacters].
 public final class Loop {
   private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
-  private static final long RELIEF_MILLIS = 2; // the store may have caught up
+  private static final long RELIEF_MILLIS = 2; // how often to check whether the overload has ended
   public static final int TICK_MILLIS = 250;
   private static final int ACKS_TIMED_OF_TICK = 64;
 
-  /// Each connection that resumes reads at least once before it can be paused again.
+  /// The maximum number of paused connections that are resumed at a time, because each of them
+  /// reads at least once before it can be paused again.
   private static final int RESUMED_AT_ONCE_MAX = 256;
 
   /// Collects output of one client during a turn.
@@ -53,7 +54,7 @@ public final class Loop {
 
   /// Collects the messages for other loops and nodes during a turn.
   public interface HandOffs {
-    /// Called before the lane is flushed, so that retained messages can leave together with it.
+    /// Called before the lane is flushed, so that retained messages can be sent at the same time.
     void sendRetained();
 
     /// Delivers the messages that this loop has sent through its own inbox.
@@ -61,7 +62,7 @@ public final class Loop {
 
     void endTurn();
 
-    /// Whether too many messages are on their way between loops.
+    /// Whether too many messages are in flight between loops.
     boolean isAhead();
   }
 
@@ -82,7 +83,7 @@ public final class Loop {
   private final Runnable turn = this::turn;
   private final TimeCounts ackTimes = new TimeCounts();
   private List<Loop> all = List.of();
-  private @Nullable HandOffs handOffs; // from the start on
+  private @Nullable HandOffs handOffs; // set by start()
   private @Nullable DropReason lastDrop;
   private volatile @Nullable ControlCharacterUse controlCharacters;
   private boolean armed;
@@ -93,8 +94,8 @@ public final class Loop {
   private long nowMillis;
 
   /// @param node the name of this node
-  /// @param clock the log time in milliseconds
-  /// @param meterDrop gets the topic of each dropped message, and the index of the loop
+  /// @param clock returns the log time in milliseconds
+  /// @param meterDrop receives the topic of each dropped message, and the index of the loop
   public Loop(
       int index,
       String node,
@@ -150,7 +151,7 @@ public final class Loop {
     return lane;
   }
 
-  /// Sends the store this turn's commands now. Use it instead of [Lane#flush].
+  /// Sends this turn's commands to the store now. Use this method instead of [Lane#flush].
   public void flushLane() {
     requireNonNull(handOffs).sendRetained();
     lane.flush();
@@ -160,7 +161,7 @@ public final class Loop {
     return budgets;
   }
 
-  /// Any thread.
+  /// May be called from any thread.
   public Inbox inbox() {
     return inbox;
   }
@@ -169,7 +170,7 @@ public final class Loop {
     return counters;
   }
 
-  /// Adds a QoS 0 message to the matching streams. Nobody waits for that.
+  /// Adds a QoS 0 message to the matching streams. No client waits for this write.
   public void record(Message message) {
     Consumer<Outcome> stored =
         outcome -> {
@@ -200,7 +201,8 @@ public final class Loop {
 
   /// Counts a message that was not delivered.
   ///
-  /// @param clientId the client that did not get it; null if it was not for a certain client
+  /// @param clientId the client that did not get the message, or null if the message was not
+  ///   dropped for a specific client
   public void dropped(DropReason reason, @Nullable String clientId, Message message, int qos) {
     dropped(reason, clientId, message.topic(), message.publisher(), qos, message.payload().length);
   }
@@ -230,7 +232,7 @@ public final class Loop {
     return controlCharacters;
   }
 
-  /// Why the last drop happened.
+  /// Returns the reason for the most recent drop.
   public @Nullable DropReason lastDrop() {
     return lastDrop;
   }
@@ -281,10 +283,11 @@ public final class Loop {
     }
   }
 
-  /// Runs a task on this loop after it has read its sockets once more and has finished that turn.
-  /// Any thread.
+  /// Runs a task on this loop after the loop has read its sockets once more and has finished that
+  /// turn. May be called from any thread.
   public void afterTurn(Runnable task) {
-    // A scheduled task runs after the next reads, and the turn that they cause is ahead of `task`.
+    // A scheduled task runs after the next reads, so the turn that those reads trigger is queued
+    // before `task`.
     var unused = eventLoop.schedule(() -> eventLoop.execute(task), 0, TimeUnit.NANOSECONDS);
   }
 
@@ -301,8 +304,9 @@ public final class Loop {
     }
   }
 
-  /// Call this before the route of a retained message is checked for the last time. A loop that
-  /// adds a subscription then either changes that route, or waits in [#afterRetainedSubmitted].
+  /// Must be called before the route of a retained message is checked for the last time. A loop
+  /// that adds a subscription concurrently then either invalidates that route, or waits in
+  /// [#afterRetainedSubmitted].
   public void onRetained() {
     if (!hasRetainedInTurn) {
       hasRetainedInTurn = true;
@@ -310,9 +314,9 @@ public final class Loop {
     }
   }
 
-  /// Runs a task on this loop after all loops have sent the store the retained messages that they
-  /// have routed so far. If such a message was routed before a new subscription, a read then finds
-  /// it in the store. Loops without such messages are not woken.
+  /// Runs a task on this loop after all loops have submitted to the store the retained messages
+  /// that they have routed so far. A retained message that was routed before a new subscription is
+  /// then found when the store is read. Loops without such messages are not woken.
   public void afterRetainedSubmitted(Runnable task) {
     List<Loop> routing = new ArrayList<>(0);
     for (Loop other : all) {
@@ -354,17 +358,18 @@ public final class Loop {
       requireNonNull(handOffs).deliverOwn();
       flush(acknowledging);
       flushLane();
-      if (hasRetainedInTurn) { // the write would cost a memory fence in each turn
+      // an unconditional volatile write would cost a memory fence in each turn
+      if (hasRetainedInTurn) {
         hasRetainedInTurn = false;
       }
       requireNonNull(handOffs).endTurn();
-    } catch (RuntimeException e) { // must not prevent the rest of the turn
+    } catch (RuntimeException e) { // a failure must not prevent the rest of the turn
       LOG.error("Messages from one event loop iteration were lost because of an internal error", e);
       failed = true;
     }
     armed = false; // a flush may create work that needs another turn
     if (failed) {
-      arm(); // for what was not flushed
+      arm(); // run another turn for the work that was not flushed
     }
     flush(dirty);
   }
@@ -373,19 +378,19 @@ public final class Loop {
     for (Buffered buffered; (buffered = waiting.poll()) != null; ) {
       try {
         buffered.flush();
-      } catch (RuntimeException e) { // must not hold up the clients behind it
+      } catch (RuntimeException e) { // one failure must not block the remaining clients
         buffered.cutBecauseOf(e);
       }
     }
   }
 
-  /// Whether the store, another loop or the eviction of messages cannot keep up. Then connections
+  /// Whether the store, another loop or the eviction of messages cannot keep up. If so, connections
   /// should stop reading from publishers.
   public boolean isOverloaded() {
     return lane.isCongested() || isAhead() || budgets.messages().isEvicting();
   }
 
-  /// Whether too many messages are on their way between loops.
+  /// Whether too many messages are in flight between loops.
   public boolean isAhead() {
     return requireNonNull(handOffs).isAhead();
   }

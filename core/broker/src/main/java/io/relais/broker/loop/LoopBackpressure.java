@@ -36,7 +36,8 @@ public final class LoopBackpressure {
     loop.inbox().wake();
   }
 
-  /// Messages still count while they wait for another loop that cannot keep up.
+  /// Releases the permits once the loop is no longer ahead. Messages still count against the limit
+  /// while they wait for another loop that cannot keep up.
   private void release(Loop loop, int size) {
     if (loop.isAhead()) {
       var unused =

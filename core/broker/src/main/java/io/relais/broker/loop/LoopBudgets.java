@@ -6,7 +6,7 @@ import io.relais.broker.loop.SharedBudget.Share;
 import java.util.List;
 import java.util.concurrent.Executor;
 
-/// The access of one loop to the [NodeBudgets].
+/// One loop's view of the [NodeBudgets].
 ///
 /// Owner: the loop.
 public final class LoopBudgets {
@@ -22,7 +22,7 @@ public final class LoopBudgets {
   private final Share spareArrays;
   private final List<Share> shares;
 
-  /// @param loop runs tasks on the owner
+  /// @param loop runs tasks on the owning loop
   public LoopBudgets(NodeBudgets node, Executor loop) {
     this.node = node;
     strangers = new HeldMemory(node.strangers, System::nanoTime);
@@ -77,7 +77,7 @@ public final class LoopBudgets {
     return messages;
   }
 
-  /// Entries of shared queues that are cached until a member has room.
+  /// Memory for entries of shared queues that are cached until a member has room.
   public Share readAhead() {
     return readAhead;
   }
@@ -86,12 +86,12 @@ public final class LoopBudgets {
     return directMemory;
   }
 
-  /// The arrays in which outboxes collect the packets of a turn.
+  /// Memory for the arrays in which outboxes collect the packets of a turn.
   Share outputArrays() {
     return outputArrays;
   }
 
-  /// Arrays that are kept for reuse.
+  /// Memory for arrays that are kept for reuse.
   public Share spareArrays() {
     return spareArrays;
   }
@@ -102,12 +102,13 @@ public final class LoopBudgets {
     return !windows.isFull();
   }
 
-  /// @param bytes negative if a message leaves a `Window`
+  /// @param bytes the bytes to charge, negative if a message leaves a `Window`
   public void chargeWindow(int bytes) {
     windows.charge(bytes);
   }
 
-  /// Whether a `Window` may keep an object for its next message.
+  /// Reserves memory for an object that a `Window` keeps for its next message. Returns false if
+  /// there is no room.
   public boolean takeSpare(int bytes) {
     return spareWindowEntries.tryCharge(bytes);
   }

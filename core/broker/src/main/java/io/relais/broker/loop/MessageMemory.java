@@ -11,28 +11,31 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
 
-/// The access of one loop to the node's memory for messages. A message counts once, however many
-/// sessions hold it. The memory has two uses:
+/// One loop's view of the node's memory budget for messages. A message is charged once, however
+/// many sessions hold it. The budget covers two uses:
 ///
-/// - Messages *wait* in backlogs. When the budget is full, [BacklogEviction] drops some.
-/// - Large payloads are being *sent* in slices. These cannot be dropped, so a session must wait
-///   before it begins another one while they use too much of the budget. Slow clients can hold
-///   their payloads for long, so room is left for smaller payloads and for fast clients.
+/// - Messages that *wait* in backlogs. When the budget is full, [BacklogEviction] drops some of
+///   them.
+/// - Large payloads that are being *sent* in slices. These cannot be dropped, so while they use too
+///   much of the budget, a session must wait before it starts to send another payload. Slow clients
+///   can hold their payloads for a long time, so part of the budget is reserved for smaller
+///   payloads and for fast clients.
 ///
 /// Owner: the loop.
 public final class MessageMemory {
-  /// How long a request for memory counts as current. Loops repeat it on every tick.
+  /// How long a request for memory stays valid. Loops repeat their requests on every tick.
   private static final long WANTED_MILLIS = 4 * Loop.TICK_MILLIS;
 
   /// The messages that wait for one session.
   public interface Backlog {
-    /// Includes the messages that other sessions hold too.
+    /// Returns the size of the waiting messages, including messages that other sessions also hold.
     long bytes();
 
-    /// Drops the oldest messages until at most this much is left.
+    /// Drops the oldest messages until at most `bytesMax` bytes remain.
     void cutTo(long bytesMax);
 
-    /// The backlog is empty, and has left the list. It must [#list] itself when it grows again.
+    /// Called when the backlog has been unregistered because it is empty. The backlog must call
+    /// [#list] again when it grows.
     void onUnlisted();
   }
 
@@ -41,7 +44,7 @@ public final class MessageMemory {
     /// Whether the socket would accept this many bytes at once, so that they hold no memory.
     boolean socketTakes(int bytes);
 
-    /// There is room for the payload that the session has been waiting to send.
+    /// Called when there is memory for the payload that the session has been waiting to send.
     void onRoomToSend();
   }
 
@@ -50,11 +53,13 @@ public final class MessageMemory {
   private final BacklogEviction eviction;
   private final Executor loop;
   private final Set<Backlog> backlogs = new HashSet<>();
-  private final Map<Sender, Integer> waiters = new LinkedHashMap<>(); // with the payload's size
+  // the values are payload sizes
+  private final Map<Sender, Integer> waiters = new LinkedHashMap<>();
 
-  // Weak references, because no budget counts a released payload.
+  // The last large payload that was passed in, and the shared array that replaced it. The
+  // references are weak, because a released payload is not charged to any budget.
   private WeakReference<byte[]> lastGiven = new WeakReference<>(new byte[0]);
-  private WeakReference<byte[]> lastHeld = lastGiven; // has the same contents
+  private WeakReference<byte[]> lastHeld = lastGiven; // same contents as `lastGiven`
 
   MessageMemory(Share budget, LargePayloads payloads, BacklogEviction eviction, Executor loop) {
     this.budget = budget;
@@ -64,11 +69,13 @@ public final class MessageMemory {
     eviction.add(this);
   }
 
-  // ---- messages that wait
+  // ---- waiting messages
 
-  /// Charges a message unless it is held already, and the caller's own bytes for it.
+  /// Charges `entryBytes`, the size of the caller's own entry, and also charges the message unless
+  /// it is already held.
   ///
-  /// @return the message that the caller must keep instead, and later [#release]
+  /// @return the message that the caller must keep in place of the original, and later pass to
+  ///   [#release]
   public Message hold(Message message, long entryBytes) {
     Message held = message;
     if (isLarge(message)) {
@@ -85,7 +92,8 @@ public final class MessageMemory {
     }
   }
 
-  /// Compares a payload only once, however many subscribers get it in a row.
+  /// Returns the shared array for a payload. When several subscribers get the same payload in a
+  /// row, its contents are compared only once.
   private byte[] holdPayload(byte[] payload, boolean isSender) {
     byte[] known = lastGiven.refersTo(payload) ? lastHeld.get() : null;
     byte[] held = payloads.hold(known == null ? payload : known, isSender, budget);
@@ -104,8 +112,9 @@ public final class MessageMemory {
     return message.bytes() - (isLarge(message) ? message.payload().length : 0);
   }
 
-  /// Decides whether a message that was just held may stay. The budget can be exceeded by a quarter
-  /// while the largest backlogs are being cut.
+  /// Decides whether a message that was just passed to [#hold] may be kept, and starts eviction if
+  /// the budget is exceeded. While the largest backlogs are being trimmed, the budget may be
+  /// exceeded by a quarter.
   public boolean makeRoomFor(Message held) {
     long excess = excessBytes();
     if (excess <= 0) {
@@ -115,7 +124,8 @@ public final class MessageMemory {
     return excess - held.bytes() <= budget.bytesMax() / 4;
   }
 
-  /// Whether messages that can be read again, or are not essential, may wait in memory.
+  /// Whether there is enough free memory to also hold messages that could be read again later or
+  /// are not essential.
   public boolean hasPlenty() {
     return budget.usedBytes() < budget.bytesMax() / 4;
   }
@@ -124,7 +134,8 @@ public final class MessageMemory {
     return excessBytes() > 0;
   }
 
-  /// Waiting messages can always use an eighth of the budget, even next to a huge payload.
+  /// Returns the number of bytes by which the budget is exceeded. Waiting messages can always use
+  /// an eighth of the budget, even while a huge payload is being sent.
   private long excessBytes() {
     long excess = budget.usedBytes() - budget.bytesMax();
     return excess <= 0
@@ -132,12 +143,13 @@ public final class MessageMemory {
         : excess - Math.max(0, payloads.sendingBytes() - budget.bytesMax() / 8 * 7);
   }
 
-  /// Makes a backlog known to the eviction.
+  /// Registers a backlog, so that eviction can drop messages from it.
   public void list(Backlog backlog) {
     backlogs.add(backlog);
   }
 
-  /// Whether the loops must stop reading from publishers.
+  /// Whether an eviction is running. During an eviction, the loops must stop reading from
+  /// publishers.
   boolean isEvicting() {
     return eviction.isRunning();
   }
@@ -151,10 +163,12 @@ public final class MessageMemory {
     loop.execute(task);
   }
 
+  /// Trims each of this loop's backlogs to at most `bytesMax` bytes.
+  ///
   /// @return the size of the largest backlog afterwards
   long cutBacklogsTo(long bytesMax) {
     long largest = 0;
-    for (Backlog backlog : List.copyOf(backlogs)) { // a drop can publish an event
+    for (Backlog backlog : List.copyOf(backlogs)) { // copied, because a drop can publish an event
       if (backlog.bytes() > bytesMax) {
         backlog.cutTo(bytesMax);
       }
@@ -165,13 +179,13 @@ public final class MessageMemory {
 
   // ---- payloads that are sent in slices
 
-  /// Whether a payload of this size may begin to be sent to any client.
+  /// Whether there is enough memory to start sending a payload of this size, even to a slow client.
   public boolean hasRoomToSend(int payloadBytes) {
     return fits(payloadBytes, payloads.sendingBytes());
   }
 
-  /// Beyond half of the budget, a payload needs room for eight of its size. So a flood of equally
-  /// large payloads leaves room for smaller ones.
+  /// Once half of the budget is in use for sending, a payload fits only if there is room for eight
+  /// times its size. So a flood of equally large payloads still leaves room for smaller payloads.
   private boolean fits(int payloadBytes, long sendingBytes) {
     return sendingBytes < budget.bytesMax() / 2
         || sendingBytes + 8L * payloadBytes <= budget.bytesMax() / 4 * 3;
@@ -191,33 +205,38 @@ public final class MessageMemory {
     return sendingBytes + payloadBytes <= budget.bytesMax() / 8 * 7;
   }
 
-  /// Whether a session may begin to send this payload. If not, it gets [Sender#onRoomToSend] later.
+  /// Whether a session may start sending this payload. If not, [Sender#onRoomToSend] is called
+  /// later.
   public boolean requestToSend(byte[] payload, Sender sender) {
     if (fits(payload.length, payloads.sendingBytes(), sender) || payloads.isBeingSent(payload)) {
-      waiters.replace(sender, payload.length, 0); // its wait ends with the next tick
+      waiters.replace(sender, payload.length, 0); // a waiting sender resumes on the next tick
       return true;
     }
     waiters.merge(sender, payload.length, Math::min);
     return false;
   }
 
-  /// The session has ended.
+  /// Removes a sender from the waiting list, because its session has ended.
   public void forget(Sender sender) {
     waiters.remove(sender);
   }
 
-  /// For a sender that retries by itself. Stalled clients lose their payloads only on demand.
+  /// Signals that memory is needed for sending, for a caller that retries by itself. Stalled
+  /// clients lose their payloads only while another sender needs the memory.
   public void onRoomWanted(long nowMillis) {
     payloads.onRoomWanted(nowMillis);
   }
 
-  /// Whether any loop has a session that waits for its turn to send.
+  /// Whether a session on any loop is waiting for memory to send a payload.
   boolean isRoomWanted(long nowMillis) {
     return nowMillis - payloads.wantedAtMillis() < WANTED_MILLIS
         && payloads.sendingBytes() >= budget.bytesMax() / 2;
   }
 
-  /// @return the array that the caller must send instead, and later pass to [#endSending]
+  /// Charges a payload that is about to be sent.
+  ///
+  /// @return the array that the caller must send in place of `payload`, and later pass to
+  ///   [#endSending]
   public byte[] beginSending(byte[] payload) {
     return holdPayload(payload, true);
   }
@@ -242,8 +261,8 @@ public final class MessageMemory {
     }
   }
 
-  /// Resumes only as many sessions as this loop's part of the room suffices for, because each of
-  /// the others would read its payload in vain.
+  /// Resumes only as many waiting sessions as fit in this loop's share of the free memory. Any
+  /// further session would read its payload without being able to send it.
   private void resumeWaiters() {
     long sendingBytes = payloads.sendingBytes();
     for (Sender sender : List.copyOf(waiters.keySet())) {

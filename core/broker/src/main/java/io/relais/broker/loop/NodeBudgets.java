@@ -11,12 +11,12 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// Owner: any thread.
 public final class NodeBudgets {
-  // For a very small embedded broker.
+  // Minimum budgets, for an embedded broker with very little memory.
   private static final long STRANGERS_BYTES_MIN = 1 << 20;
   private static final long UNFINISHED_BYTES_MIN = 4 << 20;
   private static final long LONG_NAMES_BYTES_MIN = 1 << 20;
 
-  /// More would only add latency.
+  /// A higher limit would only add latency.
   private static final long TRANSIT_BYTES_MAX = 32 << 20;
 
   private static final long TRANSIT_BYTES_MIN = 1 << 20;
@@ -38,7 +38,8 @@ public final class NodeBudgets {
   private final long transitBytesMax;
   private final AtomicLong handOffBytes = new AtomicLong();
 
-  /// @param heapBytes the broker's part of the heap. It also limits direct memory
+  /// @param heapBytes the broker's share of the heap. This value also limits the use of direct
+  ///   memory
   public NodeBudgets(long heapBytes) {
     strangers = new HeldMemory.Budget(Math.max(heapBytes / 8, STRANGERS_BYTES_MIN));
     unfinished = new HeldMemory.Budget(Math.max(heapBytes / 8, UNFINISHED_BYTES_MIN));
@@ -54,17 +55,20 @@ public final class NodeBudgets {
     transitBytesMax = Math.clamp(heapBytes / 16, TRANSIT_BYTES_MIN, TRANSIT_BYTES_MAX);
   }
 
-  /// The limit for messages in flight, on each path between the threads of a node.
+  /// Returns the maximum number of bytes that may be in transit on each path between the threads of
+  /// a node.
   public long transitBytesMax() {
     return transitBytesMax;
   }
 
-  /// @param bytes of messages that go from one loop to another; negative when they have arrived
+  /// @param bytes the size of the messages that are handed from one loop to another, or the negated
+  ///   size once they have arrived
   public void chargeHandOff(long bytes) {
     handOffBytes.addAndGet(bytes);
   }
 
-  /// @param unchargedBytes what the calling loop has collected in this turn
+  /// @param unchargedBytes the bytes that the calling loop has collected in this turn but not yet
+  ///   charged
   public boolean areHandOffsFull(long unchargedBytes) {
     return handOffBytes.get() + unchargedBytes > transitBytesMax;
   }

@@ -15,32 +15,34 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Collects what is sent to a client, and passes it to the [ChannelOutput] at the end of the loop's
+/// Buffers the output for a client, and passes it to the [ChannelOutput] at the end of the loop's
 /// turn.
 ///
-/// A large payload is not copied here. It is written in slices from an array that all subscribers
-/// share, as the socket accepts them. Later packets wait until the last slice has left.
+/// A large payload is not copied into the buffer. It is written from an array that all subscribers
+/// share, in slices, as fast as the socket accepts them. Later packets wait until the last slice
+/// has been written.
 ///
-/// Owner: the connection's loop. Limits: the array is sent early if it reaches [#ARRAY_MAX] bytes,
-/// or if the node has no memory for a larger one. Sessions limit how much is waiting in the
+/// Owner: the connection's loop. Limits: the buffer is sent early if it reaches [#ARRAY_MAX] bytes,
+/// or if the node has no memory for a larger buffer. Sessions limit how much output waits in the
 /// channel, see [#isBlocked()].
 public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
   public static final int ARRAY_MAX = 256 * 1024;
 
-  /// The event in the pipeline that announces [#crowdOut].
+  /// The pipeline event that [#crowdOut] fires before it closes the connection to free memory.
   public static final Object CROWDED_OUT = new Object();
 
   private static final int ANSWER_BYTES_MAX = 16 * 1024;
   private static final byte[] NONE = {};
 
-  /// The size of a slice, and of the smallest payload that is always written in slices.
+  /// The size of a slice. Payloads of at least this size are always written in slices.
   public static final int SLICE_BYTES = 64 * 1024;
 
-  /// The size of a slice and of the array while direct memory is scarce.
+  /// The size of a slice, and the size limit of the buffer, while direct memory is scarce.
   private static final int SCARCE_BYTES = 8 * 1024;
 
-  /// After this many bytes of slices, the loop serves its other clients.
+  /// After writing this many bytes of slices, the outbox yields so that the loop can serve other
+  /// clients.
   private static final int SLICES_BYTES_MAX = 256 * 1024;
 
   private final Loop loop;
@@ -56,16 +58,17 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   private boolean closed;
   private boolean holding;
   private boolean heldBack; // isBlocked() returned true although the channel was writable
-  private boolean sendsAtOnce; // the array exceeds the budget
-  private @Nullable SlicedOutput sliced; // goes ahead of the array; null: there is none
+  private boolean sendsAtOnce; // the array was allocated while the budget was full
+  private @Nullable SlicedOutput sliced; // sent before the array; null if none
 
-  /// The length of the packets that [#finish] will send after the slices; 0: it was not called.
+  /// The length of the packets that [#finish] will send after the slices, or 0 if [#finish] has not
+  /// been called.
   private int lastBytes;
 
-  private long chargedBytes; // of the channel's unsent output
-  private boolean isWaiting; // for the channel to drain, or for the loop's next turn
+  private long chargedBytes; // the charge for the channel's unsent output
+  private boolean isWaiting; // waiting for the channel to drain, or for the next turn
   private long waitingSinceMillis;
-  private @Nullable Probe probe; // of a connection that is watched
+  private @Nullable Probe probe; // set while the connection is traced
 
   public Outbox(Loop loop, BufferPool buffers, Channel channel) {
     this.loop = loop;
@@ -75,26 +78,27 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     this.wire = new ChannelOutput(channel, buffers, this);
   }
 
-  /// @param newProbe receives all outgoing packets from now on; null stops tracing
+  /// @param newProbe the probe that receives all outgoing packets from now on, or null to stop
+  ///   tracing
   public void watch(@Nullable Probe newProbe) {
     probe = newProbe;
   }
 
-  /// Shows the collected packets to the probe before they are sent.
+  /// Passes the buffered packets to the probe, if any, before they are sent.
   private void show() {
     if (probe != null) {
       probe.sent(array, end);
     }
   }
 
-  /// The array that [#room] has prepared.
+  /// Returns the array in which [#room] has reserved space.
   public byte[] array() {
     return array;
   }
 
-  /// Reserves n bytes for the caller to fill. They are sent at the end of this turn.
+  /// Reserves `n` bytes for the caller to fill. The bytes are sent at the end of this turn.
   ///
-  /// @return their position in [#array()]
+  /// @return the position of the reserved bytes in [#array()]
   public int room(int n) {
     assert loop.inEventLoop();
     if (end + n > array.length) {
@@ -114,7 +118,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     boolean isScarce = budgets.directMemory().isScarce();
     boolean savesMemory = !holding && (budget.isFull() || isScarce && end + n > SCARCE_BYTES);
     if (end > 0 && (end + n > ARRAY_MAX || savesMemory)) {
-      leave(); // so that what the socket takes does not count as blocked
+      leave(); // write now, so that bytes the socket accepts do not count toward isBlocked()
     }
     if (array.length == 0) {
       sendsAtOnce = budget.isFull();
@@ -134,8 +138,9 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     array = next;
   }
 
-  /// Called when the [#room] for a whole PUBLISH has been filled. One message can have more
-  /// subscribers than there is memory for arrays.
+  /// Called after a whole PUBLISH has been copied into the space that [#room] reserved. Sends the
+  /// PUBLISH at once if the budget for arrays is full, because a message can have more subscribers
+  /// than the node has memory for arrays.
   public void onPublishCopied() {
     if (sendsAtOnce && !holding) {
       leave();
@@ -188,7 +193,8 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     channel.unsafe().close(channel.voidPromise());
   }
 
-  /// Disconnects the client after an internal error, which must not hold up the others.
+  /// Disconnects the client after an internal error, so that the error does not hold up other
+  /// clients.
   @Override
   public void cutBecauseOf(RuntimeException error) {
     LOG.error("A client is disconnected because of an internal error", error);
@@ -197,7 +203,8 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
 
   // ---- large payloads
 
-  /// Whether a payload must be sent with [#sendStraight] and [#sendInSlices], not copied here.
+  /// Whether a payload of this size must be sent with [#sendStraight] and [#sendInSlices] instead
+  /// of being copied into the outbox.
   public boolean slices(int payloadBytes) {
     return payloadBytes >= LargePayloads.BYTES_MIN
         && (payloadBytes >= SLICE_BYTES || budgets.directMemory().isScarce());
@@ -208,7 +215,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     return !hasUnsent() && socketRoomBytes() - end >= bytes;
   }
 
-  /// The free space in the socket's send buffer. Any thread.
+  /// Returns the free space in the socket's send buffer. May be called from any thread.
   public int socketRoomBytes() {
     return Sockets.sendRoomBytes(channel);
   }
@@ -224,10 +231,11 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     return wire.writeToSocket(from, start, length);
   }
 
-  /// Sends a payload after the collected packets, which end with its header.
+  /// Sends a payload after the buffered packets. The buffer must end with the header of the
+  /// payload's PUBLISH.
   ///
-  /// @param payload must never change
-  /// @param sent the result of [#sendStraight]
+  /// @param payload the payload, which must never be modified
+  /// @param sent the number of bytes that [#sendStraight] has already sent
   public void sendInSlices(byte[] payload, int sent) {
     assert loop.inEventLoop();
     show();
@@ -265,13 +273,14 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     }
   }
 
-  /// @return the number of bytes that the socket or the channel has got
+  /// @return the number of bytes that were passed to the socket or the channel
   private int writeSlice(SlicedOutput output) {
     if (!output.isAtPayload()) {
       wire.writePackets(output.array(), 0, output.remaining());
       return output.remaining();
     }
-    // If a plain socket is full, its slice only makes the channel report when there is room again.
+    // For a plain socket, use a small slice: it is queued only if the socket is full, and only so
+    // that the channel reports when there is room again.
     boolean isSmall = wire.hasPlainSocket() || budgets.directMemory().isScarce();
     return wire.writePayload(
         output.array(),
@@ -288,7 +297,8 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     }
   }
 
-  /// Charges what the channel still has, and arranges to continue when that has left.
+  /// Charges the channel's unsent output to the budget, and arranges to continue once that output
+  /// has been written.
   private void watchUnsent() {
     charge(closed ? 0 : wire.unsentBytes());
     if (chargedBytes > 0 && !isWaiting) {
@@ -313,7 +323,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   }
 
   private void continueInNextTurn() {
-    // Not with `execute`, because the loop must serve its sockets in between.
+    // Use `schedule` instead of `execute`, so that the loop serves its sockets first.
     var unused = channel.eventLoop().schedule(this::onWaited, 0, TimeUnit.NANOSECONDS);
   }
 
@@ -356,7 +366,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     answerBytes = 0;
   }
 
-  /// Whether the client's system has accepted all that was sent, as far as we can tell.
+  /// Whether the client's operating system has accepted all output, as far as the broker can tell.
   public boolean isAllTaken() {
     return !hasUnsent() && !Sockets.hasUntaken(channel);
   }
@@ -371,12 +381,13 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     return sliced != null || wire.unsentBytes() > 0;
   }
 
-  /// Sends nothing at the end of a turn until [#resume]. A full array is still sent.
+  /// Suspends sending at the end of each turn until [#resume] is called. A full buffer is still
+  /// sent.
   public void hold() {
     holding = true;
   }
 
-  /// Sends the collected packets now.
+  /// Ends a [#hold], and sends the buffered packets now.
   public void resume() {
     holding = false;
     flush();
@@ -426,7 +437,8 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     release();
   }
 
-  /// Sends everything and closes our side of the connection. The caller closes the rest.
+  /// Sends all pending output and closes the broker's side of the connection. The caller must
+  /// complete the close.
   public void finish() {
     assert loop.inEventLoop();
     if (end > 0 && sliced != null) {

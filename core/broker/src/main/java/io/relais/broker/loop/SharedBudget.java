@@ -2,11 +2,11 @@ package io.relais.broker.loop;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/// A number of bytes that all loops of a node use together. Each loop borrows blocks for its
-/// [Share], so that charging a message rarely writes memory that other threads read.
+/// A memory budget, in bytes, that all loops of a node share. Each loop borrows whole blocks for
+/// its [Share], so that charging a message rarely writes to memory that other threads read.
 ///
-/// A budget only counts. Its users decide what happens when it is full. Bytes that one loop has
-/// charged may be released by another.
+/// A budget only counts bytes. The callers decide what happens when it is full. Bytes that one loop
+/// has charged may be released by another loop.
 ///
 /// Owner: any thread.
 public final class SharedBudget {
@@ -22,7 +22,8 @@ public final class SharedBudget {
     this.blockBytes = Math.min(BLOCK_BYTES_MAX, bytesMax / BLOCKS_MIN);
   }
 
-  /// Includes up to two unused blocks for each busy loop.
+  /// Returns the number of borrowed bytes, which includes up to two unused blocks for each busy
+  /// loop.
   public long usedBytes() {
     return Math.max(0, borrowed.get());
   }
@@ -35,13 +36,13 @@ public final class SharedBudget {
     return new Share();
   }
 
-  /// The access of one loop to the budget.
+  /// One loop's handle for charging the budget.
   ///
   /// Owner: the loop.
   public final class Share {
     private long unused; // borrowed, but not charged
 
-    /// @param bytes negative to release them
+    /// @param bytes the number of bytes to charge, or a negative number to release bytes
     public void charge(long bytes) {
       unused -= bytes;
       if (unused < 0 || unused > 2 * blockBytes) {
@@ -75,7 +76,8 @@ public final class SharedBudget {
       return usedBytes() >= bytesMax / 2;
     }
 
-    /// Called regularly, so that an idle loop has no blocks.
+    /// Returns the unused bytes to the shared budget. Called regularly, so that an idle loop holds
+    /// no blocks.
     void returnUnused() {
       if (unused != 0) {
         keepUnused(0);

@@ -5,9 +5,10 @@ import java.util.ArrayDeque;
 /// The large payloads that an [Outbox] is writing in slices, and the packets between them. There is
 /// more than one payload only if a client gets several copies of a message.
 ///
-/// Owner: the connection's loop. Limits: the payloads count in [MessageMemory].
+/// Owner: the connection's loop. Limits: the payloads are charged to [MessageMemory].
 final class SlicedOutput {
-  /// @param isPayload false: whole packets, and then the header of the next payload
+  /// @param isPayload true if `bytes` is a payload; false if it contains complete packets, followed
+  ///   by the header that precedes the next payload
   private record Part(byte[] bytes, boolean isPayload) {}
 
   private final MessageMemory memory;
@@ -21,7 +22,7 @@ final class SlicedOutput {
     parts.add(new Part(memory.beginSending(payload), true));
   }
 
-  /// @param packets end with the header of the payload
+  /// @param packets the packets to send before the payload, ending with the header of its PUBLISH
   void add(byte[] packets, byte[] payload) {
     parts.add(new Part(packets, false));
     parts.add(new Part(memory.beginSending(payload), true));
@@ -35,7 +36,7 @@ final class SlicedOutput {
     return parts.element().isPayload;
   }
 
-  /// The array that is written next, from [#position] on.
+  /// Returns the array to write next, starting at [#position].
   byte[] array() {
     return parts.element().bytes;
   }

@@ -14,7 +14,7 @@ public final class TimerWheel {
 
   /// An object with a deadline. The deadline may change.
   public interface Timed {
-    /// In log time; `Long.MAX_VALUE`: never.
+    /// Returns the deadline in log time, or `Long.MAX_VALUE` if there is no deadline.
     long deadlineMillis();
 
     void onDeadline();
@@ -23,7 +23,7 @@ public final class TimerWheel {
   private final @Nullable List<Timed>[] slots = newSlots();
   private long step = -1;
 
-  @SuppressWarnings({"unchecked", "rawtypes"}) // arrays know no type arguments
+  @SuppressWarnings({"unchecked", "rawtypes"}) // Java cannot create generic arrays
   private static @Nullable List<Timed>[] newSlots() {
     return new List[SLOTS];
   }

@@ -10,12 +10,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// An entry of a shared queue that is assigned to a member. A QoS 1 entry for a transient member
-/// stays in the store until the member acknowledges it or leaves. On a single node, the entry stays
-/// in the shared queue. In a cluster, a command has moved it into the session's queue, so that no
-/// other node sends it too.
+/// An entry of a shared queue that is assigned to a member of the group. A QoS 1 entry for a member
+/// with a transient session stays in the store until the member acknowledges it or leaves. On a
+/// single node, the entry stays in the shared queue. In a cluster, a command has moved the entry
+/// into the session's queue, so that no other node sends it too.
 ///
-/// @param moved the sequence in the session's queue; [#NOT_MOVED]: still in the shared queue
+/// @param moved the entry's sequence in the session's queue, or [#NOT_MOVED] if the entry is still
+///   in the shared queue
 record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription member, long moved) {
   static final long NOT_MOVED = -1;
 
@@ -23,13 +24,14 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
     return new AssignedEntry(dispatcher, entry, member, sequence);
   }
 
-  /// Whether it belongs to a `$queue` filter.
+  /// Whether the entry belongs to a named queue (a `$queue` filter).
   boolean isNamed() {
     return member.stored.filter().kind() == SubscriptionFilter.Kind.QUEUE;
   }
 
-  /// The member cannot get the entry, although its session continues. A named queue takes it back,
-  /// and a shared group deletes it. Called on the loop of the member.
+  /// Handles an entry that cannot be sent to the member although the member's session continues.
+  /// The entry is returned to a named queue, but deleted from the queue of a shared group. Called
+  /// on the member's loop.
   void onNotSent() {
     if (isNamed()) {
       GroupMember.of(member).returnLater(this);
@@ -38,8 +40,8 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
     }
   }
 
-  /// Returns entries of one queue in one step, so that they keep their order. Called on the loop of
-  /// their member, whose session continues.
+  /// Returns entries to their common queue in one step, so that they keep their order. Called on
+  /// the loop of the entries' member, whose session continues.
   static void returnTogether(List<AssignedEntry> entries) {
     AssignedEntry first = entries.getFirst();
     if (first.moved == NOT_MOVED) {
@@ -47,12 +49,14 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
           entries.stream().mapToLong(assigned -> assigned.entry.sequence()).toArray());
       return;
     }
-    // In this order, so that a crash in between does not lose the messages.
+    // Put the messages back before acknowledging the entries, so that a crash in between does not
+    // lose them.
     List<Message> messages = entries.stream().map(assigned -> assigned.entry.message()).toList();
     var putBack = new Command.PutBack(first.member.stored.filter(), messages);
     Consumer<Outcome> onStored =
         outcome -> {
-          if (!first.isNamed() && !outcome.equals(new Outcome.Found(true))) { // its queue has ended
+          // the shared queue is gone
+          if (!first.isNamed() && !outcome.equals(new Outcome.Found(true))) {
             messages.forEach(
                 message ->
                     GroupMember.of(first.member).passOnWithoutQueue(message, putBack.filter()));
@@ -70,7 +74,7 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
 
   /// The state kept for a sent entry until the member acknowledges it. Used on the member's loop.
   ///
-  /// @param message null, to save memory, if the store can requeue the message
+  /// @param message the message, or null (to save memory) if the store can requeue it
   record Ticket(
       Dispatcher dispatcher,
       long sequence,
@@ -78,12 +82,12 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
       long moved,
       @Nullable Message message) {
 
-    /// The memory of the message that this ticket keeps.
+    /// Returns the size of the message that this ticket holds, or 0 if it holds none.
     int heldBytes() {
       return message == null ? 0 : message.bytes();
     }
 
-    /// The member has finished with the entry, so it is deleted.
+    /// Deletes the entry, because the member has finished with it.
     void acknowledge() {
       if (moved == NOT_MOVED) {
         dispatcher.onAcknowledged(sequence);
@@ -92,7 +96,7 @@ record AssignedEntry(Dispatcher dispatcher, QueueEntry entry, Subscription membe
       }
     }
 
-    /// The member has left, so another one can get the entry.
+    /// Releases the entry after the member has left, so that another member can receive it.
     void giveBack() {
       if (moved == NOT_MOVED) {
         dispatcher.onReturned(sequence);

@@ -18,24 +18,26 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Messages that wait in memory because the client's window or socket is full. Transient sessions
-/// keep all their waiting messages here, persistent ones only QoS 0. Their other messages are in
-/// the queue in the store. It also keeps the QoS 1 messages of shared groups that a transient
-/// member has not acknowledged, because no queue has them.
+/// Messages that wait in memory because the client's window or socket is full. A transient session
+/// keeps all its waiting messages here. A persistent session keeps only QoS 0 messages here, and
+/// its other messages wait in its queue in the store. The backlog also keeps the QoS 1 messages of
+/// shared groups that a transient member has not acknowledged yet, because these messages are in no
+/// queue.
 ///
-/// Owner: the session's loop. Limits: the messages and bytes in [BrokerSettings], and the node's
-/// [MessageMemory]. If there is no room, the oldest messages are dropped.
+/// Owner: the session's loop. Limits: the message and byte limits in [BrokerSettings], and the
+/// node's [MessageMemory]. If there is no room, the oldest messages are dropped.
 final class Backlog implements MessageMemory.Backlog {
   private static final long ENTRY_BYTES = 48;
 
-  /// Most sessions are in no shared group, and need no map of their own.
+  /// A shared empty map. Most sessions are not in a shared group, and need no map of their own.
   private static final Map<Long, Waiting> NONE_KEPT = Collections.emptyMap();
 
   /// A waiting message.
   ///
-  /// @param member the chosen member of a shared group; null: it came through a normal subscription
-  /// @param given the entry of a shared queue, or null
-  /// @param sinceMillis when it started to wait, in log time
+  /// @param member the chosen member of a shared group, or null if the message came through a
+  ///   normal subscription
+  /// @param given the shared queue entry that the message came from, or null
+  /// @param sinceMillis when the message started to wait, in log time
   record Waiting(
       Message message,
       int qos,
@@ -62,7 +64,7 @@ final class Backlog implements MessageMemory.Backlog {
   private final String clientId;
   private ArrayDeque<Waiting> ofQos0 = new ArrayDeque<>(0);
   private ArrayDeque<Waiting> ofQos1And2 = new ArrayDeque<>(0);
-  private Map<Long, Waiting> unacknowledged = NONE_KEPT; // by sequence
+  private Map<Long, Waiting> unacknowledged = NONE_KEPT; // keyed by sequence
   private long bytes;
   private long endPosition;
   private boolean isListed;
@@ -83,7 +85,8 @@ final class Backlog implements MessageMemory.Backlog {
     return of(qos).isEmpty();
   }
 
-  /// The position of the oldest QoS 1 or 2 message. Positions count these messages as they arrive.
+  /// Returns the position of the oldest QoS 1 or 2 message. Positions number the QoS 1 and 2
+  /// messages in order of arrival.
   long firstPosition() {
     return endPosition - ofQos1And2.size();
   }
@@ -137,8 +140,9 @@ final class Backlog implements MessageMemory.Backlog {
     return bytes;
   }
 
-  /// Drops the copies for redelivery first, then QoS 0 messages, then the others. Entries of shared
-  /// queues return to the store instead, together with the entries behind them to keep their order.
+  /// Drops the copies kept for redelivery first, then QoS 0 messages, then QoS 1 and 2 messages. An
+  /// entry of a shared queue is returned to the store instead of being dropped, together with the
+  /// entries that follow it, so that they keep their order.
   @Override
   public void cutTo(long bytesMax) {
     for (Iterator<Waiting> copies = unacknowledged.values().iterator();
@@ -154,6 +158,8 @@ final class Backlog implements MessageMemory.Backlog {
     }
   }
 
+  /// Returns the shared queue entries at the head of the backlog to their queues.
+  ///
   /// @return false if the oldest message is not from a shared queue
   private boolean returnAssigned(int qos) {
     int before = size();
@@ -164,7 +170,7 @@ final class Backlog implements MessageMemory.Backlog {
     return size() < before;
   }
 
-  /// An `ArrayDeque` never shrinks.
+  /// Replaces the collections to free their memory, because an `ArrayDeque` never shrinks.
   @Override
   public void onUnlisted() {
     isListed = false;
@@ -174,7 +180,7 @@ final class Backlog implements MessageMemory.Backlog {
   }
 
   private void countDrop(Waiting waiting, DropReason reason) {
-    if (waiting.given == null || !waiting.given.isNamed()) { // else it returns to its queue
+    if (waiting.given == null || !waiting.given.isNamed()) { // a named queue gets its entry back
       loop.dropped(reason, clientId, waiting.message, waiting.qos);
     }
   }
@@ -197,7 +203,8 @@ final class Backlog implements MessageMemory.Backlog {
     memory.release(held.message, ENTRY_BYTES);
   }
 
-  /// Removes and returns the oldest message. There must be one.
+  /// Removes and returns the oldest QoS 0 message if `qos` is 0, and otherwise the oldest QoS 1 or
+  /// 2 message. Such a message must exist.
   Waiting remove(int qos) {
     Waiting oldest = of(qos).remove();
     release(oldest);
@@ -226,7 +233,7 @@ final class Backlog implements MessageMemory.Backlog {
     }
   }
 
-  /// Ends the session.
+  /// Empties the backlog when the session ends.
   ///
   /// @return for each shared group, the messages that other members should get, in order
   Map<SubscriptionFilter, List<Message>> end() {

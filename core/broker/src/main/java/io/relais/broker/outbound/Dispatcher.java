@@ -33,35 +33,37 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Hands out the messages in the queue of a shared group. Each entry goes to one connected member
-/// that has room for it. The policy of the group chooses the member.
+/// Distributes the messages in the queue of a shared group. Each entry goes to one connected member
+/// that has room for it. The group's policy chooses the member.
 ///
-/// If the member has a persistent session, a command moves the entry into its own queue. If the
-/// member leaves without acknowledging a QoS 1 message, the entry comes back.
+/// If the member has a persistent session, a command moves the entry into that session's queue. If
+/// the member leaves without acknowledging a QoS 1 message, the entry returns to the shared queue.
 ///
 /// If the member has a transient session, a QoS 1 entry stays in the shared queue until the member
 /// acknowledges it. With QoS 0 and 2, the entry is removed before it is sent, so nobody can receive
 /// it twice.
 ///
-/// A named queue takes more care not to lose a message. It treats QoS 2 entries for transient
-/// members like QoS 1, and keeps entries that no connected member accepts.
+/// A named queue gives stronger protection against loss. It treats QoS 2 entries for transient
+/// members like QoS 1 entries, and keeps entries that no connected member accepts.
 ///
 /// In a cluster, each node has a dispatcher for its own members, and the store decides which node
-/// gets an entry. So a command moves QoS 1 entries for transient members too. The nodes take turns
-/// with new entries. If an entry is still queued after a delay, every node tries to claim it.
+/// gets an entry. For that reason, a command also moves QoS 1 entries for transient members. The
+/// nodes take turns claiming new entries. If an entry is still queued after a delay, every node
+/// tries to claim it.
 ///
-/// The entries of a member that leaves return one by one, from its loop and from the store. The
-/// dispatcher hands out nothing until all are back, so they keep their order and stay ahead of
-/// later entries.
+/// When a member leaves, its entries return one by one, from its loop and from the store. The
+/// dispatcher distributes nothing until all of them are back, so they keep their order and stay
+/// ahead of later entries.
 ///
-/// The dispatcher caches some entries in memory. All entries below `next` are cached, assigned to a
-/// member, or finished. While `behind` is set, the store has more entries from `next` on. So the
-/// dispatcher can evict the last entries at any time, and read them again later.
+/// The dispatcher caches some entries in memory. Every entry below `next` is cached, assigned to a
+/// member, or finished. While `behind` is set, the store has more entries, starting at `next`. The
+/// dispatcher can therefore evict the last cached entries at any time, and read them again later.
 ///
-/// Owner: its loop. Any thread may call the methods under *any thread*. Limits: a member's
-/// [GroupMember#credit()]; [#HELD_MAX] entries and [#HELD_BYTES_MAX] in memory, and none if no
-/// member is connected or the node's budget for them is full. Waits at most [#RETURN_MILLIS_MAX]
-/// for a member that leaves.
+/// Owner: the dispatcher's loop. The methods in the section *any thread* may be called from any
+/// thread. Limits: each member's [GroupMember#credit()]. The cache holds at most [#HELD_MAX]
+/// entries and [#HELD_BYTES_MAX] bytes, and nothing if no member is connected or the node's
+/// read-ahead budget is full. The wait for a leaving member's entries lasts at most
+/// [#RETURN_MILLIS_MAX].
 final class Dispatcher {
   private static final long NONE = Long.MAX_VALUE;
   private static final int NOT_EVICTED = -1;
@@ -71,7 +73,10 @@ final class Dispatcher {
   private static final long PAGE_BYTES = HELD_BYTES_MAX / 4;
   private static final long RETURN_MILLIS_MAX = 3_000;
 
-  /// @param isReleased whether only the entries that are in transit can still return
+  /// A leaving member whose entries the dispatcher is waiting for.
+  ///
+  /// @param isReleased whether the member has returned all entries except those still in transit to
+  ///   it
   private record Departure(Subscription member, long deadlineMillis, boolean isReleased) {
     Departure released() {
       return new Departure(member, deadlineMillis, true);
@@ -95,12 +100,12 @@ final class Dispatcher {
   /// Whether entries are waiting because no member has room.
   private volatile boolean starved;
 
-  private final TreeMap<Long, QueueEntry> held = new TreeMap<>(); // by sequence
+  private final TreeMap<Long, QueueEntry> held = new TreeMap<>(); // keyed by sequence
   private long heldBytes;
-  private long chargedBytes; // `heldBytes` after the last run
+  private long chargedBytes; // `cachedBytes` after the last run
 
-  /// The payload size of the first entry that the budget had no room for. Reading continues when a
-  /// member can take that entry.
+  /// The payload size of the first entry that was evicted because the budget was full. Reading
+  /// resumes when a member can take that entry.
   private int evictedPayloadBytes = NOT_EVICTED;
 
   private final Set<Long> out = new HashSet<>(); // assigned to a member, or about to be removed
@@ -114,15 +119,17 @@ final class Dispatcher {
   private long lookedBelow; // `next` at the last recheck
   private long earliest; // lowest sequence offered but not cached since the last page request
   private long latest;
-  private long leftBelow; // entries below this are deleted when the group `left` ends; 0: none
+  private long leftBelow; // delete entries below this when `orphanedGroup` ends; 0 if none
   private @Nullable SharedGroup left;
   private boolean ending;
   private boolean ended;
 
-  /// The members that have got entries, each with the subscription that got the latest.
+  /// The members that have received entries, each with the subscription that received the latest
+  /// entry.
   private final Map<GroupMember, Subscription> served = new HashMap<>();
 
-  /// The served members whose sessions have ended, until their entries are back.
+  /// The members from `served` whose sessions have ended. Each stays here until its entries have
+  /// been returned.
   private final Map<GroupMember, Departure> leaving = new HashMap<>();
 
   // Collected during one run.
@@ -162,7 +169,7 @@ final class Dispatcher {
     wake();
   }
 
-  /// The queue has been deleted.
+  /// Stops the dispatcher, because its queue has been deleted.
   void end() {
     tell(() -> ended = true);
     SharedGroup group = tree.group(filter);
@@ -173,7 +180,7 @@ final class Dispatcher {
     }
   }
 
-  /// The members or their permissions have changed.
+  /// Called when the members or their permissions have changed.
   void onMembers() {
     tell(
         () -> {
@@ -184,8 +191,8 @@ final class Dispatcher {
         });
   }
 
-  /// The last persistent member has left. The queue ends when the members that are connected now
-  /// have left too. Later members do not get its old messages.
+  /// Called when the last persistent member has left. The queue ends once the currently connected
+  /// members have left too. Members that join later do not get the queue's old messages.
   ///
   /// @param below the sequence after the last old message
   void onOrphaned(long below) {
@@ -197,7 +204,7 @@ final class Dispatcher {
         });
   }
 
-  /// A member's load has changed.
+  /// Called when a member's load has changed.
   void onLoad() {
     if (starved) {
       starved = false;
@@ -205,7 +212,8 @@ final class Dispatcher {
     }
   }
 
-  /// Blocks the caller if the dispatcher's loop is far behind.
+  /// Passes new queue entries to the dispatcher. Blocks the caller if the dispatcher's loop is far
+  /// behind.
   void onOffered(List<QueueEntry> entries, LoopBackpressure inflow) {
     arrived.add(() -> entries.forEach(this::takeUp));
     inflow.execute(loop, entries.stream().mapToLong(QueueEntry::bytes).sum(), this::run);
@@ -215,7 +223,8 @@ final class Dispatcher {
     tell(() -> isDone(sequence));
   }
 
-  /// The entries are still in the queue, and will be read again.
+  /// Called when a member gives up entries that are still in the shared queue. The entries will be
+  /// read again.
   void onReturned(long... sequences) {
     tell(
         () -> {
@@ -228,17 +237,18 @@ final class Dispatcher {
         });
   }
 
-  /// The member has no credit left, and is about to return its entries. Call [#onReleased] next.
+  /// Called when a leaving member has no credit left and is about to return its entries. Call
+  /// [#onReleased] next.
   void onLeaving(GroupMember member) {
     tell(() -> awaitEntriesOf(member));
   }
 
-  /// The member and the store have returned all entries that had reached the member.
+  /// Called when the member and the store have returned all entries that had reached the member.
   void onReleased(GroupMember member) {
     tell(() -> leaving.computeIfPresent(member, (unused, departure) -> departure.released()));
   }
 
-  // ---- its loop
+  // ---- on the dispatcher's loop
 
   private void run() {
     assert loop.inEventLoop();
@@ -256,7 +266,7 @@ final class Dispatcher {
     chargeHeld();
   }
 
-  /// Evicts the last entries until the budget has room for the others.
+  /// Charges the cached entries to the budget, evicting entries from the end until the rest fit.
   private void chargeHeld() {
     Share budget = loop.budgets().readAhead();
     budget.charge(-chargedBytes);
@@ -307,7 +317,7 @@ final class Dispatcher {
     }
   }
 
-  /// Holds the next entry, or leaves it to another node for now.
+  /// Caches the next entry, or leaves it to another node for now.
   private void takeNext(QueueEntry entry) {
     next = entry.sequence() + 1;
     if (clustered && entry.sequence() >= freshFrom && isForOthers(entry)) {
@@ -317,8 +327,8 @@ final class Dispatcher {
     }
   }
 
-  /// Whether it is the turn of a member on another node. All nodes count the members in the same
-  /// order.
+  /// Whether the entry is meant for a member on another node. All nodes number the members in the
+  /// same order.
   private boolean isForOthers(QueueEntry entry) {
     SharedGroup group = tree.group(filter);
     int localMembers = group == null ? 0 : group.size();
@@ -351,7 +361,7 @@ final class Dispatcher {
     }
   }
 
-  /// Drops all entries from memory. They will be read again.
+  /// Evicts all entries from the cache. They will be read again.
   private void letGo() {
     long first = held.isEmpty() ? othersFrom : Math.min(othersFrom, held.firstKey());
     if (first != NONE) {
@@ -387,7 +397,8 @@ final class Dispatcher {
       return;
     }
     starved = true; // set first, so that a member that gains room during the scan wakes us again
-    // A member can gain room at any time, but must not get an entry after it was skipped for one.
+    // A member can gain room at any time, but once it has been skipped for an entry, it must not
+    // get a later entry in this scan.
     Set<Subscription> skipped = new HashSet<>();
     Iterator<QueueEntry> waiting = held.values().iterator();
     while (waiting.hasNext()) {
@@ -409,10 +420,10 @@ final class Dispatcher {
         if (member != null) {
           give(member, entry);
         } else if (named && eligible.length == 0) {
-          deniedFrom = Math.min(deniedFrom, entry.sequence()); // it stays in the store
+          deniedFrom = Math.min(deniedFrom, entry.sequence()); // the entry stays in the store
         } else if (scarceBytes > 0) {
           loop.budgets().messages().onRoomWanted(loop.nowMillis());
-          break; // smaller messages must not overtake it
+          break; // smaller messages must not overtake this entry
         } else if (group.choosesByMessage() || eligible != all) {
           continue; // later entries may go to other members, which may have room
         } else {
@@ -428,7 +439,7 @@ final class Dispatcher {
     if (!hasWaitingEntries()) {
       starved = false;
     }
-    chargeHeld(); // first, so that no page is read only to be evicted
+    chargeHeld(); // before reading, so that no page is read only to be evicted
     read();
     scheduleRecheck();
   }
@@ -457,7 +468,8 @@ final class Dispatcher {
     return !held.isEmpty() || evictedPayloadBytes != NOT_EVICTED;
   }
 
-  /// While memory is short, a large message stays in the store unless a socket accepts it at once.
+  /// Returns the test for whether a member can take an entry. While memory is scarce, a large
+  /// message stays in the store unless a member's socket accepts it at once.
   private Predicate<Subscription> canTake(int scarceBytes) {
     if (scarceBytes == 0) {
       return Dispatcher::hasRoom;
@@ -470,7 +482,7 @@ final class Dispatcher {
             && GroupMember.of(member).takesAtOnce(scarceBytes);
   }
 
-  /// @return the payload's size if the memory for sending it is short, and otherwise 0
+  /// @return `payloadBytes` if memory for sending the payload is scarce, otherwise 0
   private int scarceBytes(int payloadBytes) {
     boolean fits =
         payloadBytes < Outbox.SLICE_BYTES || loop.budgets().messages().hasRoomToSend(payloadBytes);
@@ -516,7 +528,7 @@ final class Dispatcher {
     GroupMember receiver = GroupMember.of(member);
     if (member.stored.filter().kind() == SubscriptionFilter.Kind.QUEUE
         && (!member.isAnswered || receiver.isBusy())) {
-      return false; // another member can begin sooner
+      return false; // another member can start on the entry sooner
     }
     return member.inTransit < receiver.credit();
   }
@@ -538,7 +550,8 @@ final class Dispatcher {
   }
 
   private void isDone(long sequence) {
-    out.add(sequence); // until the store has removed it, because a page may still contain it
+    // stays there until the store has removed it, because a page may still contain it
+    out.add(sequence);
     if (doneCount == done.length) {
       done = Arrays.copyOf(done, doneCount * 2);
     }
@@ -608,7 +621,8 @@ final class Dispatcher {
     bring(removed, true);
   }
 
-  /// The entry is no longer in the queue, so other cached entries may be stale too.
+  /// Handles an entry that turned out to be no longer in the queue. Other cached entries may be
+  /// stale too, so the cache is cleared.
   private void onMissing(AssignedEntry assignedEntry) {
     out.remove(assignedEntry.entry().sequence());
     assignedEntry.member().inTransit--;
@@ -616,10 +630,10 @@ final class Dispatcher {
     wake();
   }
 
-  /// Sends entries to their members, with one task for each loop.
+  /// Sends entries to their members, with one task per loop.
   ///
-  /// @param removed whether the entries have left the queue. If not, they stay there until they are
-  ///   acknowledged
+  /// @param removed whether the entries have been removed from the queue. If not, they stay there
+  ///   until they are acknowledged
   private void bring(List<AssignedEntry> entries, boolean removed) {
     Map<Loop, List<AssignedEntry>> byLoop = new HashMap<>();
     for (AssignedEntry assignedEntry : entries) {
@@ -630,7 +644,7 @@ final class Dispatcher {
         (to, affectedEntries) -> to.eventLoop().execute(() -> offer(to, affectedEntries, removed)));
   }
 
-  /// Runs on the loop of these members.
+  /// Offers the entries to their members. Runs on the members' loop.
   private void offer(Loop to, List<AssignedEntry> entries, boolean removed) {
     assert to.inEventLoop();
     to.updateTime();
@@ -669,7 +683,7 @@ final class Dispatcher {
       }
     }
     bring(moved, false);
-    // The load of the members includes these entries after their loops have handled this batch.
+    // The members' load includes these entries only after their loops have handled this batch.
     taken.forEach(
         (to, members) ->
             to.eventLoop()

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The dispatchers of this node, one for each shared queue.
 ///
-/// Owner: the applier adds and removes them, any loop may look one up.
+/// Owner: the applier adds and removes dispatchers, and any loop may look them up.
 public final class Dispatchers implements RemoteNodes.GroupObserver {
   private final Map<SubscriptionFilter, Dispatcher> byFilter = new ConcurrentHashMap<>();
-  private final Map<Dispatcher, List<QueueEntry>> offered = new HashMap<>(); // in this batch
+  private final Map<Dispatcher, List<QueueEntry>> offered = new HashMap<>(); // in the current batch
   private final List<Loop> loops;
   private final SubscriptionTree tree;
   private final boolean clustered;
@@ -80,7 +80,8 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     byFilter.values().forEach(Dispatcher::wake);
   }
 
-  /// A member on any node has joined or left, or its permissions have changed. Any thread.
+  /// Called when a member on any node has joined or left, or its permissions have changed. May be
+  /// called from any thread.
   @Override
   public void onMembers(SubscriptionFilter filter) {
     Dispatcher dispatcher = byFilter.get(filter);
@@ -89,7 +90,7 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     }
   }
 
-  /// See [Dispatcher#onLeaving]. Any loop.
+  /// See [Dispatcher#onLeaving]. May be called from any loop.
   void onLeaving(SubscriptionFilter filter, GroupMember member) {
     Dispatcher dispatcher = byFilter.get(filter);
     if (dispatcher != null) {
@@ -97,7 +98,7 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     }
   }
 
-  /// See [Dispatcher#onReleased]. Any loop.
+  /// See [Dispatcher#onReleased]. May be called from any loop.
   void onReleased(SubscriptionFilter filter, GroupMember member) {
     Dispatcher dispatcher = byFilter.get(filter);
     if (dispatcher != null) {
@@ -105,7 +106,7 @@ public final class Dispatchers implements RemoteNodes.GroupObserver {
     }
   }
 
-  /// A member's load has changed. Any loop.
+  /// Called when a member's load has changed. May be called from any loop.
   void onLoad(SubscriptionFilter filter) {
     Dispatcher dispatcher = byFilter.get(filter);
     if (dispatcher != null) {

@@ -10,12 +10,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Decides whether a client may get another QoS 1 or 2 message, from its [Window] and its
-/// [InFlightPacer], and recognizes messages that are stuck in flight.
+/// Decides whether another QoS 1 or 2 message may be sent to a client, based on the client's
+/// [Window] and [InFlightPacer]. Also detects messages that are stuck in flight.
 ///
 /// Owner: the session's loop.
 public final class FlowControl {
-  /// A message counts as stuck after this time, or when this many later messages were acknowledged.
+  /// A message counts as stuck after `STUCK_MILLIS`, or when the client is known to have read
+  /// `STUCK_MESSAGES` later messages.
   private static final long STUCK_MILLIS = 30_000;
 
   private static final int STUCK_MESSAGES = 100;
@@ -103,7 +104,7 @@ public final class FlowControl {
     return window.inFlight();
   }
 
-  /// The unacknowledged messages, oldest first.
+  /// Returns the unacknowledged messages, oldest first.
   public List<InFlight> inFlight(int maxMessages) {
     assert loop.inEventLoop();
     return window.unacknowledged().stream().limit(maxMessages).map(this::described).toList();

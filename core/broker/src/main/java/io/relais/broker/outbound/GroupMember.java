@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A session as a member of shared groups. It takes their messages, returns those that the client
-/// does not acknowledge, and reports its load to the [Dispatcher] of each group.
+/// A session in its role as a member of shared groups. It receives the groups' messages, returns
+/// the messages that the client does not acknowledge, and reports its load to the [Dispatcher] of
+/// each group.
 ///
 /// Owner: the session's loop. Any thread may call [#load()], [#credit()], [#isBusy()],
 /// [#takesAtOnce], [#accepts] and [#onQueueDeleted]. Limits: [#WAITING_MAX] and
@@ -43,15 +44,16 @@ public final class GroupMember {
   private volatile int load;
   private volatile int credit;
   private volatile boolean isBusy;
-  private List<SubscriptionFilter> groups = List.of(); // including those that it has left
+  private List<SubscriptionFilter> groups = List.of(); // including groups that the session has left
   private boolean hasEnded;
 
-  // What this member cannot take, collected until a task returns it. The store puts each batch at
-  // the front of the queue, so messages that returned one by one would be reversed.
+  // Messages and entries that this member cannot take, collected until a task returns them
+  // together. The store puts each batch at the front of the queue, so returning them one by one
+  // would reverse their order.
   private @Nullable Map<SubscriptionFilter, List<Message>> passing;
   private @Nullable Map<Dispatcher, List<AssignedEntry>> returning;
 
-  /// The tickets of the entries in flight, by sequence.
+  /// The tickets of the entries in flight, keyed by sequence.
   private @Nullable Map<Long, AssignedEntry.Ticket> tickets;
 
   GroupMember(
@@ -70,14 +72,16 @@ public final class GroupMember {
     this.queue = queue;
   }
 
-  /// Routing knows only the `Subscriber` interface, whose sole implementation is [Outbound].
+  /// Returns the member that owns a subscription. The cast is safe: routing knows only the
+  /// `Subscriber` interface, but [Outbound] is its only implementation.
   static GroupMember of(Subscription subscription) {
     return ((Outbound) subscription.subscriber).groupMember();
   }
 
   // ---- messages
 
-  /// Whether a QoS 1 or 2 message is neither forbidden nor too large for the client. Any thread.
+  /// Whether the client may receive a QoS 1 or 2 message, and the message is not too large for it.
+  /// May be called from any thread.
   ///
   /// @param ids the subscription identifiers that the PUBLISH would carry
   boolean accepts(Message message, int[] ids) {
@@ -85,13 +89,14 @@ public final class GroupMember {
   }
 
   /// Sends a message to this session as the chosen member of a shared group. If the session has
-  /// ended, another member is chosen. If the session gets such messages from its queue, the group
-  /// now has a queue too, and the message goes there.
+  /// ended, another member is chosen. If the session is persistent and would receive the message at
+  /// QoS 1 or 2, the group must have a queue by now, and the message goes into that queue.
   DeliveryOutcome offer(Delivery delivery, Subscription member) {
     assert loop.inEventLoop();
     boolean persistent = outbound.session().isPersistent();
     if (!outbound.session().isOpen() || persistent && member.qos > 0 && delivery.qos() > 0) {
-      passOnLater(delivery.message(), member.stored.filter()); // the delivery is still in use
+      // later, because the delivery is in use
+      passOnLater(delivery.message(), member.stored.filter());
       return DeliveryOutcome.QUEUED;
     }
     int qos = Math.min(delivery.qos(), member.qos);
@@ -132,7 +137,8 @@ public final class GroupMember {
     if (mustReturn(assigned)
         || outbound.sendOrWait(delivery, qos, retain, member.ids, member, assigned)
             == DeliveryOutcome.DROPPED) {
-      noteLoad(); // first, so that the entry is not immediately reassigned to this member
+      // before returning the entry, so that it is not immediately reassigned to this member
+      noteLoad();
       assigned.onNotSent();
     }
   }
@@ -147,7 +153,7 @@ public final class GroupMember {
     return outbound.holdsBack(message.topic()) || message.isExpired(loop.nowMillis());
   }
 
-  /// Returns an entry that was not sent to its queue.
+  /// Schedules the return of an unsent entry to its shared queue.
   void returnLater(AssignedEntry entry) {
     if (returning == null) {
       returning = new LinkedHashMap<>();
@@ -181,11 +187,12 @@ public final class GroupMember {
     }
   }
 
-  /// Takes no more entries, and returns the unacknowledged ones. The dispatchers then wait for
-  /// [#onReleased].
+  /// Stops accepting entries, and returns the unacknowledged entries to their queues. The
+  /// dispatchers then wait for [#onReleased].
   void end() {
     hasEnded = true;
-    credit = 0; // first, because a dispatcher on another loop still finds this member in its group
+    // set first, because a dispatcher on another loop still finds this member in its group
+    credit = 0;
     groups.forEach(filter -> dispatchers.onLeaving(filter, this));
     if (returning != null) {
       returning
@@ -202,7 +209,8 @@ public final class GroupMember {
     }
   }
 
-  /// The session has ended, and the store has returned its entries to their shared queues.
+  /// Called when the session has ended and the store has returned the session's entries to their
+  /// shared queues.
   public void onReleased() {
     groups.forEach(filter -> dispatchers.onReleased(filter, this));
   }
@@ -215,13 +223,14 @@ public final class GroupMember {
     }
   }
 
-  /// This transient session has finished with an entry that came through its queue.
+  /// Acknowledges an entry that was moved into the queue of this transient session.
   void acknowledgeMoved(long sequence) {
     assert loop.inEventLoop();
     queue.acknowledge(sequence);
   }
 
-  /// Ends the connection, because MQTT has no other way to tell a consumer. Any thread.
+  /// Disconnects the client, because MQTT has no other way to notify a consumer that its queue was
+  /// deleted. May be called from any thread.
   public void onQueueDeleted() {
     loop.eventLoop()
         .execute(
@@ -235,22 +244,26 @@ public final class GroupMember {
 
   // ---- load
 
-  /// The number of messages that are in flight or waiting for this client. Any thread.
+  /// Returns the number of messages that are in flight or waiting for this client. May be called
+  /// from any thread.
   int load() {
     return load;
   }
 
-  /// How many more entries of shared queues this client can take. Any thread.
+  /// Returns how many more entries of shared queues this client can take. May be called from any
+  /// thread.
   int credit() {
     return credit;
   }
 
-  /// Whether a QoS 1 or 2 message would have to wait, for members of shared groups. Any thread.
+  /// Whether a QoS 1 or 2 message would have to wait. Kept up to date only for members of shared
+  /// groups. May be called from any thread.
   boolean isBusy() {
     return isBusy;
   }
 
-  /// Whether the client's socket would accept this payload at once. Any thread.
+  /// Whether the client's socket would accept a payload of this size at once. May be called from
+  /// any thread.
   boolean takesAtOnce(int payloadBytes) {
     return !isBusy && connection.outbox().socketRoomBytes() >= payloadBytes;
   }

@@ -1,13 +1,13 @@
 package io.relais.broker.outbound;
 
-/// Limits the QoS 1 and 2 messages in flight to about what a client reads in half a second, or in
-/// twice its latency. SUBACK and PINGRESP cannot overtake what was written before, so more messages
-/// would only delay them.
+/// Limits the QoS 1 and 2 messages in flight to about the number that a client reads in half a
+/// second, or in twice its latency. SUBACK and PINGRESP cannot overtake earlier output, so more
+/// messages in flight would only delay these responses.
 ///
-/// The *latency* is how long the client takes to acknowledge a message that has no others in front
-/// of it. It is short for a slow reader, whose acknowledgements are late only because of a queue.
-/// It is long for a distant client, and for a consumer that acknowledges after its work. These two
-/// need many messages in flight to keep up.
+/// The *latency* is how long the client takes to acknowledge a message that has no other messages
+/// ahead of it. The latency is short for a slow reader, whose acknowledgements are late only
+/// because messages queue up. It is long for a distant client, and for a consumer that acknowledges
+/// each message after processing it. Both of these need many messages in flight to keep up.
 ///
 /// Only messages sent after the latest acknowledged message count toward the limit. The client has
 /// read the earlier messages, even if it never acknowledges them.
@@ -22,15 +22,16 @@ final class InFlightPacer {
   private static final long INTERVAL_MILLIS_MIN = 250;
   private static final long HEAD_BYTES = 32; // header size of a typical PUBLISH
 
-  /// A probe stops the flow for one round trip, so probes are this many round trips apart.
+  /// The number of round trips between latency probes. Probes must be rare, because each probe
+  /// pauses sending for one round trip.
   private static final int ROUND_TRIPS_PER_PROBE = 10;
 
-  private int sent; // these two may overflow, because only their difference counts
+  private int sent; // `sent` and `acked` may overflow, because only their difference matters
   private int answered;
   private long sentBytes;
   private long answeredBytes;
   private int limit = LEAST;
-  private long limitBytes; // applies only beyond `LEAST` messages
+  private long limitBytes; // applies only beyond `LIMIT_MIN` messages
   private int granted; // raised limit for a client that sends no acks
   private long silentSinceMillis;
 
@@ -40,7 +41,7 @@ final class InFlightPacer {
 
   private long lastAnswerMillis;
   private long latencyMillis;
-  private boolean isProbing; // the next message waits until it has no others in front of it
+  private boolean isProbing; // the next message waits until no other message is ahead of it
   private long nextProbeMillis;
 
   /// How many more messages may be sent, provided that they stay within the byte limit.
@@ -48,7 +49,7 @@ final class InFlightPacer {
     return Math.max(0, Math.max(measuredLimit(), granted) - (sent - answered));
   }
 
-  /// Whether the measured limit has room, ignoring any increase by [#onWaited].
+  /// Whether the measured limit allows another message, ignoring any increase by [#onWaited].
   boolean hasMeasuredRoom() {
     return sent - answered < measuredLimit();
   }
@@ -70,8 +71,8 @@ final class InFlightPacer {
     message.bytesSoFar = sentBytes;
   }
 
-  /// The client has finished with a message. At QoS 2, that is PUBCOMP, because many libraries give
-  /// the message to the application only at PUBREL.
+  /// Called when the client has finished with a message. At QoS 2, that is on PUBCOMP, because many
+  /// client libraries pass the message to the application only on PUBREL.
   void onAnswer(Window.Sent message, long nowMillis) {
     if (nowMillis != lastAnswerMillis) { // a fast client sends hundreds of acks at once
       measure(message, nowMillis);
@@ -85,12 +86,13 @@ final class InFlightPacer {
   }
 
   private void measure(Window.Sent message, long nowMillis) {
-    // The latency is at least the time for which this ack was the next one expected, and at most
-    // the round trip. The two are equal for a message that had no others in front of it.
+    // The latency is at least the time during which this ack was the next expected ack, and at most
+    // the round-trip time. Both times are equal for a message that had no other messages ahead of
+    // it.
     long roundTripMillis = nowMillis - message.millis;
     long dueMillis = nowMillis - Math.max(message.millis, lastAnswerMillis);
     latencyMillis = Math.max(latencyMillis, dueMillis);
-    if (message.number == answered + 1) { // a message that overtakes others needed less work
+    if (message.number == answered + 1) { // an ack that overtakes others is unusually fast
       latencyMillis = Math.min(latencyMillis, roundTripMillis);
     }
     long intervalMillis = Math.max(INTERVAL_MILLIS_MIN, latencyMillis);
@@ -98,7 +100,8 @@ final class InFlightPacer {
     silentSinceMillis = nowMillis;
     granted = 0;
 
-    // A much longer round trip comes from a queue or from an outdated latency. A probe tells which.
+    // A much longer round trip means that messages are queuing up, or that the latency estimate is
+    // outdated. A probe distinguishes the two cases.
     if (2 * roundTripMillis > 3 * intervalMillis && nowMillis >= nextProbeMillis && room() == 0) {
       isProbing = true;
       nextProbeMillis = nowMillis + ROUND_TRIPS_PER_PROBE * roundTripMillis;

@@ -31,18 +31,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Sends messages to a client. New messages arrive through the *offer* methods. [QueueSender] reads
-/// messages from the session's queue, and [RetainedSender] reads retained messages. All of them
-/// leave through the [PublishWriter]. If the window or the socket is full, they wait in the
+/// messages from the session's queue, and [RetainedSender] reads retained messages. All messages
+/// are written by the [PublishWriter]. If the window or the socket is full, messages wait in the
 /// [Backlog] or in the queue.
 ///
-/// Persistent sessions get only QoS 0 messages through *offer*, because QoS 1 and 2 come from their
-/// queue.
+/// Persistent sessions get only QoS 0 messages through *offer*, because their QoS 1 and 2 messages
+/// come from their queue.
 ///
-/// [FlowControl] says when the window has room, [SubscriberAcks] frees it again, and [GroupMember]
-/// handles shared groups.
+/// [FlowControl] decides whether the window has room, [SubscriberAcks] frees window slots, and
+/// [GroupMember] handles shared groups.
 ///
 /// Owner: the session's loop. Any thread may call [#load()] and [#holdsBack]. Limits: the client's
-/// receive maximum, and those of the types above.
+/// Receive Maximum, and the limits of the types named above.
 public final class Outbound implements Subscriber, MessageMemory.Sender {
 
   private final SessionStatus session;
@@ -60,16 +60,16 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
   private final Window window;
   private final FlowControl flow;
   private final SubscriberAcks acks;
-  private long nextSequence; // of a transient session
+  private long nextSequence; // transient sessions only
 
   private final Backlog backlog;
-  private final QueueSender queue; // of a persistent session
+  private final QueueSender queue; // persistent sessions only
   private final RetainedSender retained;
   private final SendTimer timer;
   private final GroupMember groupMember;
-  private @Nullable Runnable wakeReplays; // null: the session has none
+  private @Nullable Runnable wakeReplays; // null if the session has no replays
 
-  private boolean waitsForMemory; // to send a large payload
+  private boolean waitsForMemory; // memory for sending a large payload
 
   // Subscriptions that match the current message, see [#merge].
   private long stamp;
@@ -96,7 +96,8 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     this.persistent = session.isPersistent();
     int receiveMaximum = connect.intValue(Property.RECEIVE_MAXIMUM, 65_535);
     boolean isBridge = clientId.startsWith(ConnectionControl.BRIDGE_PREFIX);
-    // A bridge enforces the limit itself, and exceeds it only to read past refused messages.
+    // A bridge enforces the in-flight limit itself, and exceeds it only to read past refused
+    // messages.
     int windowMax =
         isBridge ? receiveMaximum : Math.min(receiveMaximum, settings.limits().maxInflight());
     boolean isPaced =
@@ -154,7 +155,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     return clientId;
   }
 
-  /// Entries of the queue below this sequence have been sent before.
+  /// Returns the sequence below which all queue entries have been sent before.
   public long sentBelow() {
     return queue.sentBelow();
   }
@@ -266,7 +267,8 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     return groupMember.offer(delivery, member);
   }
 
-  /// The store has added an entry to the session's queue, or passes on a QoS 0 message.
+  /// Called when the store has added an entry to the session's queue, or forwards a QoS 0 message
+  /// without queuing it.
   public void onQueued(long epoch, QueueEntry entry) {
     assert loop.inEventLoop();
     if (entry.retain()) {
@@ -302,7 +304,8 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     delivery.end();
   }
 
-  /// @param wake runs whenever there may be room again; null: the session has no replays
+  /// @param wake the callback to run whenever there may be room to send again, or null if the
+  ///   session has no replays
   public void onReplays(@Nullable Runnable wake) {
     wakeReplays = wake;
   }
@@ -319,13 +322,14 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
         && (qos == 0 || queue.waiting() == 0 && flow.hasRoom());
   }
 
-  /// Whether reading messages from the store would be useless at the moment.
+  /// Whether sending is blocked by the socket or by a lack of memory, so that reading messages from
+  /// the store would be useless.
   boolean isBlocked() {
     return waitsForMemory || out.isBlocked();
   }
 
-  /// Whether the node has memory for sending this message. If not, the session [#isBlocked] until
-  /// it is its turn.
+  /// Whether the node has memory for sending this message. If not, [#isBlocked] returns true until
+  /// memory is available for this session.
   boolean hasMemoryFor(Message message) {
     byte[] payload = message.payload();
     if (!out.slices(payload.length) || budgets.messages().requestToSend(payload, this)) {
@@ -335,7 +339,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     return false;
   }
 
-  /// Copies the payload only if memory is short.
+  /// Like the overload for a message, but copies the delivery's payload only if memory is short.
   private boolean hasMemoryFor(Delivery delivery) {
     return !out.slices(delivery.payloadBytes())
         || budgets.messages().hasRoomToSend(delivery.payloadBytes())
@@ -353,12 +357,12 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     drain();
   }
 
-  /// Sends a message of a stream that does not go through the session's queue.
+  /// Sends a replayed stream message directly, bypassing the session's queue.
   void sendReplayed(Message message, int[] ids) {
     sendOrWait(deliveryOf(message), message.qos(), false, ids, null, null);
   }
 
-  /// Sends a message that is only for this session, and does not go through its queue.
+  /// Sends a message that is meant only for this session, bypassing the session's queue.
   public DeliveryOutcome sendOwn(Message message, OwnMatch match) {
     Delivery delivery = distributor.delivery();
     delivery.begin(message, loop.nowMillis());
@@ -369,8 +373,10 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
 
   // ---- sending or waiting
 
+  /// Sends a message now if possible, and otherwise adds it to the backlog.
+  ///
   /// @param member the chosen member of a shared group, or null
-  /// @param from the entry of a shared queue, or null
+  /// @param from the shared queue entry that the message came from, or null
   DeliveryOutcome sendOrWait(
       Delivery delivery,
       int qos,
@@ -394,7 +400,8 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
           : sendInWindow(delivery, qos, retain, ids, member, from, loop.nowMillis());
     }
     long now = loop.nowMillis();
-    // Pacing alone must not cause drops, so the backlog limit grows by the withheld slots.
+    // Pacing alone must not cause drops, so the backlog limit is raised by the number of window
+    // slots that pacing withholds.
     int extraSlots = persistent || out.isBlocked() ? 0 : flow.slotsWithheldByPace();
     if (!backlog.add(
         new Waiting(delivery.message(), qos, retain, ids, member, from, now), extraSlots)) {
@@ -474,7 +481,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
         && hasMemoryFor(oldest.message());
   }
 
-  /// [MQTT-3.3.2-5]
+  /// Counts the message as dropped and returns true if it has expired. [MQTT-3.3.2-5]
   boolean dropIfExpired(Message message) {
     if (message.isExpired(loop.nowMillis())) {
       loop.dropped(DropReason.EXPIRED, clientId, message, message.qos());
@@ -483,7 +490,8 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     return false;
   }
 
-  /// The access rules may have changed while the message was waiting.
+  /// Counts the message as dropped and returns true if the client may not receive it. The access
+  /// rules may have changed while the message was waiting.
   boolean dropIfHeldBack(Message message, int qos) {
     if (holdsBack(message.topic())) {
       loop.dropped(DropReason.NOT_AUTHORIZED, clientId, message, qos);
@@ -532,7 +540,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     return outcome;
   }
 
-  /// The client has received the message completely.
+  /// Called when the client has sent the final acknowledgement for a message.
   void onAcknowledged(Sent sent) {
     long sequence = sent.sequence;
     flow.onAcknowledged(sent);
@@ -562,7 +570,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     return persistent ? queue.next() + queue.waiting() : backlog.endPosition();
   }
 
-  /// Whether QoS 0 messages wait for the socket. Later messages must not overtake them.
+  /// Whether QoS 0 messages are waiting for the socket. Later messages must not overtake them.
   boolean hasWaitingQos0() {
     return !backlog.isEmpty(0);
   }
@@ -581,7 +589,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     return backlog.size() + queue.waiting();
   }
 
-  /// [SlowSubscribers] has removed this client from its list.
+  /// Called when [SlowSubscribers] has removed this client from its list of lagging sessions.
   void onLagForgotten() {
     timer.onLagForgotten();
   }

@@ -28,7 +28,8 @@ final class Overlap {
     }
   }
 
-  /// For a subscription whose identifier the copy already has.
+  /// Merges only the QoS and the Retain As Published option. Used for a subscription whose
+  /// identifier the copy already carries.
   void addOptions(Subscription other) {
     qos = Math.max(qos, other.qos);
     retainAsPublished |= other.retainAsPublished;

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class PublishWriter {
   private static final int ALIAS_CHARS_MAX = 1_024;
 
-  /// See [#sendToFurtherIds].
+  /// The maximum number of subscription identifiers for which [#sendToFurtherIds] sends separate
+  /// copies.
   private static final int FURTHER_COPIES_MAX = 16;
 
   private final ConnectionControl connection;
@@ -65,7 +66,7 @@ final class PublishWriter {
             settings.limits().outboundTopicAliases());
   }
 
-  /// Whether a QoS 1 or 2 message is not too large for the client.
+  /// Whether a QoS 1 or 2 message fits within the client's Maximum Packet Size.
   boolean fits(Message message, int[] ids) {
     return !v5
         || packetBytes(message, ids) <= packetBytesMax
@@ -74,7 +75,8 @@ final class PublishWriter {
                 <= packetBytesMax;
   }
 
-  /// The size of an MQTT 5 PUBLISH with a packet ID, if it introduces a topic alias.
+  /// Returns the size of an MQTT 5 PUBLISH that has a packet ID. If the client uses topic aliases,
+  /// assumes that the packet introduces an alias.
   private int packetBytes(Message message, int[] ids) {
     int properties =
         message.properties().length
@@ -123,7 +125,8 @@ final class PublishWriter {
     return DeliveryOutcome.SENT;
   }
 
-  /// An entry has several identifiers if it was queued before the store knew that the client wants
+  /// Sends an extra copy of a message for each subscription identifier after the first. A queue
+  /// entry has several identifiers if it was queued before the store knew that the client wants
   /// separate copies. The entry has only one packet ID, so the extra copies use QoS 0. They are
   /// sent first, and are repeated whenever the entry is redelivered.
   ///
@@ -146,9 +149,9 @@ final class PublishWriter {
     return false;
   }
 
-  /// Returns the topic alias for a message: positive if the client knows it, negative if this
-  /// message introduces it, 0 if there is none. The first topics get an alias, unless they are
-  /// long. [MQTT-3.1.2-26]
+  /// Returns the topic alias for a message: positive if the client already knows the alias,
+  /// negative if this message introduces it, and 0 if there is none. Aliases go to the first topics
+  /// that are sent, except for long topics. [MQTT-3.1.2-26]
   private int alias(String topic) {
     if (aliasesMax == 0 || topic.length() > ALIAS_CHARS_MAX) {
       return 0;

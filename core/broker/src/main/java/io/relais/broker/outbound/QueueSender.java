@@ -18,14 +18,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Sends the entries of a persistent session's queue to its client, and tells the store when they
-/// are finished. The store passes on each new entry. If the client is not ready for it, the entry
-/// is read later, as part of a page.
+/// Sends the entries of a persistent session's queue to the client, and reports finished entries to
+/// the store. The store pushes each new entry to this sender. If the client is not ready for the
+/// entry, it is read again later, as part of a page.
 ///
-/// Usually a client accepts a whole page at once. If it does not, the rest of the page is forgotten
-/// and read again later. So no entries wait in memory.
+/// A client usually accepts a whole page at once. If it does not, the rest of the page is discarded
+/// and read again later, so no entries wait in memory.
 ///
-/// Owner: the session's loop. Limits: one page of [#PAGE_ENTRIES] and [#PAGE_BYTES], during a turn.
+/// Owner: the session's loop. Limits: one page of at most [#PAGE_ENTRIES] entries and [#PAGE_BYTES]
+/// bytes, held only during a turn.
 final class QueueSender implements Loop.Buffered {
   private static final int PAGE_ENTRIES = 128;
   private static final long PAGE_BYTES = Outbox.ARRAY_MAX / 2; // see Outbox.isBlocked
@@ -39,15 +40,15 @@ final class QueueSender implements Loop.Buffered {
   private final SendTimer timer;
   private final long aheadBytesMax;
   private long next; // sequence of the entry that is sent next
-  private long knownEnd; // one past the newest entry that we know of
+  private long knownEnd; // one past the newest known entry
   private long sentBelow; // an earlier connection sent the entries below this sequence
-  private long wokenEpoch; // wakes that came before the claim's outcome
+  private long wokenEpoch; // from wake-ups that arrived before the claim's outcome
   private long wokenSequence;
-  private boolean busy; // waiting for a page, a packet ID from the store or a policy
-  private int awaitedId; // the next entry waits until this packet ID is free; 0: none
+  private boolean busy; // waiting for a page, a new packet ID or a policy verdict
+  private int awaitedId; // the next entry needs this packet ID to be free; 0 if none
   private long inheritedBelow; // entries below this sequence were queued before this connection
-  private long aheadBytes; // of the entries in flight
-  private List<Sent> finished = List.of(); // those of `done` that have packet IDs
+  private long aheadBytes; // size of the entries in flight
+  private List<Sent> finished = List.of(); // the entries of `done` that have packet IDs
   private long[] done = {};
   private int doneCount;
 
@@ -70,7 +71,7 @@ final class QueueSender implements Loop.Buffered {
             : Math.max(AHEAD_BYTES_PACED, limits.queueBytes() / 2);
   }
 
-  /// Starts where the store says that the queue begins.
+  /// Starts at the head of the queue, as reported by the store.
   void open(Outcome.Claimed claimed) {
     next = claimed.headSequence();
     knownEnd = claimed.nextSequence();
@@ -85,7 +86,7 @@ final class QueueSender implements Loop.Buffered {
     flush();
   }
 
-  /// Entries below this sequence have been sent before.
+  /// Returns the sequence below which all entries have been sent before.
   long sentBelow() {
     return Math.max(sentBelow, next);
   }
@@ -100,7 +101,8 @@ final class QueueSender implements Loop.Buffered {
     return next;
   }
 
-  /// The number of entries that are waiting. Some of them may have been dropped.
+  /// Returns the number of waiting entries. The count may include entries that have since been
+  /// dropped.
   long waiting() {
     return Math.max(0, knownEnd - next);
   }
@@ -113,13 +115,13 @@ final class QueueSender implements Loop.Buffered {
 
   // ---- new entries
 
-  /// The store has added an entry before the outcome of the session claim arrived.
+  /// Called when the store has added an entry before the outcome of the session claim has arrived.
   void onEarlyWake(long epoch, long sequence) {
     wokenEpoch = epoch;
     wokenSequence = sequence + 1;
   }
 
-  /// The store has added an entry.
+  /// Called when the store has added an entry to the queue.
   void onQueued(QueueEntry entry) {
     long sequence = entry.sequence();
     if (sequence < knownEnd) {
@@ -179,7 +181,7 @@ final class QueueSender implements Loop.Buffered {
 
   // ---- sending
 
-  /// @return false if the entry must wait. It is read again
+  /// @return false if the entry must wait, in which case it is read again later
   private boolean send(QueueEntry entry) {
     long sequence = entry.sequence();
     Message message = entry.message();
@@ -253,10 +255,12 @@ final class QueueSender implements Loop.Buffered {
 
   /// Assigns a new packet ID to an entry whose ID is held by an earlier message, which may never be
   /// acknowledged. The new ID is stored before the client sees it, so that it survives a reconnect.
-  /// A cluster that is not finalized refuses the command, and the entry waits.
+  /// A cluster whose upgrade is not finalized refuses the command, and the entry then keeps
+  /// waiting.
   private void renumber(long sequence) {
     busy = true;
-    int packetId = Window.usualId(window.firstFree(sequence + Window.IDS / 2)); // not needed soon
+    // an ID that is not needed soon
+    int packetId = Window.usualId(window.firstFree(sequence + Window.IDS / 2));
     loop.lane()
         .submit(
             new Command.Renumber(session.clientId(), session.epoch(), sequence, packetId),
@@ -284,7 +288,8 @@ final class QueueSender implements Loop.Buffered {
     acknowledge(sent.sequence);
   }
 
-  /// The client has finished with an entry. The store learns about it at the end of the turn.
+  /// Records that the client has finished with an entry. The store is notified at the end of the
+  /// turn.
   void acknowledge(long sequence) {
     if (doneCount == 0) {
       loop.markAcknowledging(this);
@@ -295,7 +300,7 @@ final class QueueSender implements Loop.Buffered {
     done[doneCount++] = sequence;
   }
 
-  /// Called at the end of a turn.
+  /// Reports the finished entries to the store. Called at the end of a turn.
   @Override
   public void flush() {
     if (doneCount == 0) {
@@ -305,8 +310,8 @@ final class QueueSender implements Loop.Buffered {
     doneCount = 0;
     List<Sent> withIds = finished;
     finished = List.of();
-    // This need not be synced at once. If it is lost, the client gets the messages again with DUP.
-    // Their packet IDs are not reused until the store confirms the command.
+    // This command need not be synced at once. If it is lost, the client gets the messages again
+    // with the DUP flag. Their packet IDs are not reused until the store confirms the command.
     loop.lane()
         .submitLater(
             new Command.Acknowledge(session.clientId(), session.epoch(), sequences),

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Decides which topics a client may receive. The check at SUBSCRIBE is not enough: another user
-/// may have made the subscriptions of a resumed session, and permissions change.
+/// Decides which topics a client may receive. The check at SUBSCRIBE is not enough, because the
+/// subscriptions of a resumed session may have been created by another user, and because
+/// permissions change.
 ///
 /// Access rules are synchronous, so they are checked for each message. Other policies may be
 /// asynchronous, so [#review] queries them per subscription. A refused subscription is kept, but
@@ -35,18 +36,19 @@ public final class ReadRights {
 
   /// Which subscriptions a review checks, and why.
   public enum Scope {
-    /// All of them, while the client waits for its session.
+    /// All subscriptions, while the client waits for its session to resume.
     RESUME,
-    /// All of them, in the background.
+    /// All subscriptions, in the background.
     RECHECK,
-    /// Only the refused ones, in the background. If a policy fails, they stay refused.
+    /// Only the refused subscriptions, in the background. If a policy fails, they stay refused.
     REFUSED
   }
 
   private final SessionStatus session;
   private final ConnectionControl connection;
-  private volatile @Nullable Predicate<String> readable; // topics; null: all
-  private volatile @Nullable TopicTree<Integer> allowed; // subscriptions per filter; null: unused
+  private volatile @Nullable Predicate<String> readable; // tests a topic; null allows all topics
+  // subscription count per filter; null if unused
+  private volatile @Nullable TopicTree<Integer> allowed;
   private volatile boolean isLimitedToAllowed;
   private volatile boolean hasFailed;
   private Set<SubscriptionFilter> refused = Set.of();
@@ -63,7 +65,7 @@ public final class ReadRights {
     review = null;
   }
 
-  /// The policies may have changed, so a running review starts again.
+  /// Called when the policies may have changed. Restarts a running review.
   public void onPolicy() {
     askedTopic = null;
     if (review != null) {
@@ -108,7 +110,7 @@ public final class ReadRights {
   /// Authorizes an entry of the session's queue. The entry's subscription may no longer exist.
   ///
   /// @param isInherited whether the entry was queued before this connection
-  /// @return LATER: call [#ask] first
+  /// @return the verdict. For `LATER`, call [#ask] and then try again
   public Verdict ofQueued(String topic, boolean isInherited) {
     if (holdsBack(topic)
         || isInherited && !session.rulesAlone().mayReceive(session.client(), topic)) {
@@ -119,9 +121,11 @@ public final class ReadRights {
         : topic.equals(askedTopic) ? askedVerdict : Verdict.LATER;
   }
 
-  /// Checks whether the other policies would let the client subscribe to a topic.
+  /// Checks whether the policies other than the access rules would let the client subscribe to a
+  /// topic.
   ///
-  /// @param onDecided runs later, unless a policy fails
+  /// @param onDecided the callback to run once the verdict is known. It does not run if a policy
+  ///   fails
   void ask(String topic, int qos, Runnable onDecided) {
     int version = session.policyVersion();
     askOthers(
@@ -176,7 +180,7 @@ public final class ReadRights {
     return allowed != null;
   }
 
-  /// The policies have allowed a SUBSCRIBE.
+  /// Called when the policies have allowed a SUBSCRIBE.
   public void onSubscribed(SubscriptionFilter filter, boolean isNew) {
     if (forgetRefusal(filter) || isNew) {
       count(allowed, filter, 1);
@@ -205,10 +209,11 @@ public final class ReadRights {
     }
   }
 
-  /// Checks subscriptions against the other policies. If a policy fails, the connection is closed,
-  /// except with [Scope#REFUSED]. Only one review may run at a time.
+  /// Checks subscriptions against the policies other than the access rules. If a policy fails, the
+  /// connection is closed, except with [Scope#REFUSED]. Only one review may run at a time.
   ///
-  /// @param done receives true once the verdicts apply, false after a failure or the session's end
+  /// @param done receives true once the verdicts apply, or false if a policy has failed or the
+  ///   session has ended
   public void review(
       Supplier<List<StoredSubscription>> subscriptions, Scope scope, Consumer<Boolean> done) {
     assert review == null;
@@ -284,7 +289,8 @@ public final class ReadRights {
     private void finish() {
       var filters = new TopicTree<Integer>();
       Set<SubscriptionFilter> stillRefused = new HashSet<>();
-      for (StoredSubscription stored : subscriptions.get()) { // some may have ended meanwhile
+      // some subscriptions may have ended meanwhile
+      for (StoredSubscription stored : subscriptions.get()) {
         if (denied.contains(stored.filter())) {
           stillRefused.add(stored.filter());
         } else {

@@ -21,21 +21,23 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A `$replay` subscription of a connected client. It follows a stream as fast as the client reads.
-/// New messages come through the stream too, so there is no gap between old and new ones.
+/// A `$replay` subscription of a connected client. The replay reads a stream as fast as the client
+/// receives the messages. New messages also come through the stream, so there is no gap between old
+/// and new messages.
 ///
-/// A persistent session gets QoS 1 and 2 through its queue. One command adds the messages there and
-/// stores the position.
+/// A persistent session gets QoS 1 and 2 messages through its queue. A single command adds the
+/// messages to the queue and stores the replay's position.
 ///
-/// Owner: the session's loop. Limits: a step scans [#STEP_ENTRIES] messages and sends about one
-/// page. No messages are kept between steps.
+/// Owner: the session's loop. Limits: a step scans at most [#STEP_ENTRIES] messages and sends about
+/// one page. No messages are kept between steps.
 public final class Replay {
   private static final int STEP_ENTRIES = 256;
 
-  /// A position is stored at least this often, even if no message matches.
+  /// The position is stored after at most this many scanned messages, even if none of them matches.
   private static final int UNSTORED_MAX = 10_000;
 
-  /// Arrival times come from several loops and nodes, so they are only roughly in order.
+  /// How far arrival times may be out of order. They come from several loops and nodes, so they are
+  /// only roughly sorted.
   private static final long DISORDER_MILLIS = 1_000;
 
   private static final ReplayPosition NOWHERE = new ReplayPosition(0, 0, 0);
@@ -48,10 +50,10 @@ public final class Replay {
   private final SubscriptionFilter filter;
   private Subscription subscriber;
   private ReplayPosition position = NOWHERE;
-  private String covering = ""; // a filter of a stream that has all topics of the replay
+  private String covering = ""; // a stream filter known to cover the replay's filter
   private long storedOffset;
   private boolean storing;
-  private boolean waitsForRoom; // in the store
+  private boolean waitsForRoom; // the store was full
 
   // The offset range that remains in the search for the start time.
   private long low;
@@ -67,7 +69,7 @@ public final class Replay {
     this.filter = subscriber.stored.filter();
   }
 
-  /// If a client subscribes again, only the options change.
+  /// Replaces the subscription when the client subscribes again. Only the options change.
   public void renew(Subscription newSubscription) {
     subscriber = newSubscription;
   }
@@ -83,8 +85,9 @@ public final class Replay {
 
   /// Determines the start position of a new replay.
   ///
-  /// @param placed runs once the position is set and, for a persistent session, stored
-  /// @return false if there is nothing to do. Then `placed` does not run
+  /// @param placed the callback to run once the position is set and, for a persistent session,
+  ///   stored
+  /// @return false if there is nothing to do, in which case `placed` does not run
   public boolean place(Runnable placed) {
     StreamState stream = position.equals(NOWHERE) ? ReplayStart.stream(streams, filter) : null;
     ReplayPosition start =
@@ -101,7 +104,7 @@ public final class Replay {
     return true;
   }
 
-  /// Tries again if the store had no room.
+  /// Called on every tick, to retry if the store had no room.
   void onTick() {
     waitsForRoom = false;
     replays.wake(this);
@@ -120,7 +123,8 @@ public final class Replay {
     return position.sinceMillis() != 0 || position.offset() < stream.next();
   }
 
-  /// An operator can change the filter of a stream.
+  /// Whether the stream still covers all topics of the replay. An operator can change the filter of
+  /// a stream.
   private boolean hasTopics(StreamState stream) {
     if (!stream.filter().equals(covering) && Topics.covers(stream.filter(), filter.filter())) {
       covering = stream.filter();
@@ -145,8 +149,8 @@ public final class Replay {
     }
   }
 
-  /// The stream was deleted, or no longer records all topics of the replay. If another stream
-  /// covers these topics, the replay continues at the beginning of that stream.
+  /// Handles a stream that was deleted or no longer records all topics of the replay. If another
+  /// stream covers these topics, the replay continues at the beginning of that stream.
   private void changeStream() {
     StreamState other = ReplayStart.stream(streams, filter);
     if (other != null && other.id() != position.stream()) {
@@ -210,7 +214,8 @@ public final class Replay {
     }
   }
 
-  /// If this returns false, the replay is woken when memory is available.
+  /// Whether the node has memory for sending this message. If not, the replay is woken when memory
+  /// is available.
   boolean hasMemoryFor(Message message) {
     return outbound.hasMemoryFor(message);
   }
@@ -222,8 +227,9 @@ public final class Replay {
         && !outbound.dropIfHeldBack(message, subscriber.qos);
   }
 
-  /// Adds the offset and the time. All messages get the QoS of the subscription, because MQTT keeps
-  /// the order only within one QoS.
+  /// Returns the entry's message with its offset and arrival time added as user properties. All
+  /// messages get the QoS of the subscription, because MQTT guarantees order only within one QoS
+  /// level.
   private Message labelled(StreamBlock.Entry entry) {
     Message message = entry.message();
     var properties = new ByteWriter(message.properties().length + 80).bytes(message.properties());
@@ -247,7 +253,10 @@ public final class Replay {
     to.u2(value.length()).bytes(value.getBytes(US_ASCII));
   }
 
-  /// @param mustStore whether the next connection must not repeat this step
+  /// Moves the replay to `offset`.
+  ///
+  /// @param mustStore whether the position must be stored, because the next connection must not
+  ///   repeat this step
   private void advance(List<Command.Replayed> forQueue, long offset, boolean mustStore) {
     if (session.isPersistent() && (mustStore || offset - storedOffset >= UNSTORED_MAX)) {
       store(forQueue, position.at(offset), () -> {});

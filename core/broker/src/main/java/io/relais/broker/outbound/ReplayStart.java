@@ -22,7 +22,8 @@ public final class ReplayStart {
 
   private ReplayStart() {}
 
-  /// The narrowest stream that has all topics of a filter. Among equals, it is the first by name.
+  /// Returns the narrowest stream that covers all topics of a replay's filter, or null if there is
+  /// none. Ties go to the first stream by name.
   public static @Nullable StreamState stream(Streams streams, SubscriptionFilter replay) {
     return streams.all().stream()
         .filter(
@@ -37,7 +38,9 @@ public final class ReplayStart {
         && Topics.covers(other.filter(), candidate.filter());
   }
 
-  /// @param nowMillis by the system clock
+  /// Returns the position at which a replay starts in a stream.
+  ///
+  /// @param nowMillis the current time on the system clock
   /// @return null if `<from>` is not an offset, an age or a time
   public static @Nullable ReplayPosition position(
       StreamState stream, SubscriptionFilter replay, long nowMillis) {
@@ -55,7 +58,7 @@ public final class ReplayStart {
       return new ReplayPosition(
           stream.id(), stream.next(), sinceMillis >= nowMillis ? 0 : Math.max(1, sinceMillis));
     } catch (DateTimeException | ArithmeticException e) {
-      return null; // the caller tells the client
+      return null; // the caller reports the error to the client
     }
   }
 

@@ -23,10 +23,11 @@ import org.slf4j.LoggerFactory;
 /// The replays of a loop. They take turns and share a page cache, so the applier's work and the
 /// memory use do not grow with the number of replays.
 ///
-/// Owner: the loop. Any thread may call [#onStreamsChanged]. Limits: one read at a time;
-/// [#PAGES_MAX] pages totaling [#BYTES_MAX], and as many bytes in pending queue writes;
-/// [#STEPS_MAX] steps before yielding to other work on the loop. A payload above [#BYTES_MAX]
-/// counts in [MessageMemory], and is cached only while a replay is sending it.
+/// Owner: the loop. Any thread may call [#onStreamsChanged]. Limits: one read at a time. The cache
+/// holds at most [#PAGES_MAX] pages with a total of [#BYTES_MAX] bytes, and pending queue writes
+/// have the same byte limit. After [#STEPS_MAX] steps, the replays yield to other work on the loop.
+/// A payload larger than [#BYTES_MAX] is charged to [MessageMemory], and is cached only while a
+/// replay is sending it.
 public final class Replays {
   private static final Logger LOG = LoggerFactory.getLogger(Replays.class);
   static final int PAGE_BYTES = 128 << 10;
@@ -72,7 +73,7 @@ public final class Replays {
     return all.stream().map(Replay::stream).toList();
   }
 
-  /// Any thread.
+  /// Wakes all replays, because the streams have changed. May be called from any thread.
   public void onStreamsChanged() {
     if (isUsed && changed.compareAndSet(false, true)) {
       loop.eventLoop()
@@ -97,7 +98,7 @@ public final class Replays {
     }
   }
 
-  /// Gives a replay a turn after those that are waiting.
+  /// Schedules a step of a replay, behind the replays that are already waiting.
   public void wake(Replay replay) {
     if (all.contains(replay) && replay.canStep()) {
       ready.add(replay);
@@ -112,7 +113,7 @@ public final class Replays {
   private void schedule() {
     if (!scheduled && canRun()) {
       scheduled = true;
-      // Not with `execute`, because the loop must serve its sockets in between.
+      // Use `schedule` instead of `execute`, so that the loop serves its sockets first.
       var unused = loop.eventLoop().schedule(this::run, 1, TimeUnit.NANOSECONDS);
     }
   }
@@ -130,10 +131,11 @@ public final class Replays {
     schedule();
   }
 
-  /// Some messages of a stream, beginning at an offset.
+  /// Returns cached messages of a stream, starting at an offset. On a cache miss, starts a read,
+  /// after which this replay runs first.
   ///
-  /// @param bytesMax how much to read on a cache miss
-  /// @return empty on a cache miss. The replay gets the first turn after the read
+  /// @param bytesMax how many bytes to read on a cache miss
+  /// @return the messages, or an empty list on a cache miss
   List<StreamBlock.Entry> entries(Replay replay, StreamState stream, long offset, int bytesMax) {
     for (Page page : pages) {
       long index = offset - page.entries.getFirst().offset();
@@ -158,8 +160,10 @@ public final class Replays {
     return List.of();
   }
 
-  /// @param stream its state when the read began
-  /// @return false if the page is empty, or the replay must wait for memory
+  /// Adds a page that has been read to the cache.
+  ///
+  /// @param stream the state of the stream when the read began
+  /// @return false if the page is empty, or if the replay must wait for memory
   private boolean keep(Replay replay, StreamState stream, List<StreamBlock> blocks) {
     List<StreamBlock.Entry> entries =
         blocks.stream()
@@ -169,7 +173,8 @@ public final class Replays {
     if (entries.isEmpty()) {
       return false;
     }
-    StreamBlock.Entry last = entries.getLast(); // a huge message ends its block and its page
+    // a huge message is always last in its block and page
+    StreamBlock.Entry last = entries.getLast();
     boolean endsWithHuge = last.message().payload().length > BYTES_MAX;
     if (endsWithHuge) {
       if (!replay.hasMemoryFor(last.message())) {

@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 /// for the window, so they overtake waiting QoS 1 and 2 messages. This class remembers each
 /// overtaking retained message until the overtaken messages have been sent.
 ///
-/// An overtaken retained message of the same topic is then outdated. If it is a *snapshot*, the
-/// copy that a new subscription gets, the sender leaves it out. Any other message must still be
-/// delivered, and the sender repeats the newer value after it.
+/// An overtaken retained message with the same topic is outdated. If it is a *snapshot* (the copy
+/// that a new subscription gets), the sender skips it. Any other message must still be delivered,
+/// so the sender repeats the newer value after it.
 ///
 /// A *position* is the sequence of a waiting message in the session's queue or in its [Backlog].
 ///
-/// Owner: the session's loop. Limits: [#SNAPSHOT_RANGES_MAX], and a budget for the newer messages.
-/// Beyond them, it forgets its oldest entries.
+/// Owner: the session's loop. Limits: [#SNAPSHOT_RANGES_MAX], and a memory budget for the newer
+/// messages. At either limit, the oldest entries are evicted.
 final class RetainedOrder {
   private static final int SNAPSHOT_RANGES_MAX = 1_024;
   private static final int ENTRY_BYTES = 96;
@@ -39,7 +39,8 @@ final class RetainedOrder {
     this.budget = budget;
   }
 
-  /// The waiting messages from `first` up to, but not including, `end` are snapshots.
+  /// Marks the waiting messages from position `first` (inclusive) to `end` (exclusive) as
+  /// snapshots.
   void onSnapshots(long first, long end) {
     Map.Entry<Long, Long> last = snapshotEndByFirst.lastEntry();
     snapshotEndByFirst.put(last != null && last.getValue() == first ? last.getKey() : first, end);
@@ -48,7 +49,7 @@ final class RetainedOrder {
     }
   }
 
-  /// A retained message goes ahead of all waiting messages before the position `end`.
+  /// Records that a retained message overtakes all waiting messages before position `end`.
   void onOvertaking(Message message, long end) {
     Newer replaced = newerByTopic.remove(message.topic());
     if (replaced != null) {
@@ -64,7 +65,7 @@ final class RetainedOrder {
     newerByTopic.put(message.topic(), newer);
   }
 
-  /// The value that has made a waiting message outdated, or null.
+  /// Returns the newer message that has made a waiting message outdated, or null if there is none.
   @Nullable Message newerThan(Message waiting, long position) {
     Newer newer = waiting.retain() ? newerByTopic.get(waiting.topic()) : null;
     if (newer == null
@@ -80,7 +81,7 @@ final class RetainedOrder {
     return range != null && position < range.getValue();
   }
 
-  /// No message before this position is waiting.
+  /// Discards the records for positions before `position`, where no messages are waiting any more.
   void forgetBefore(long position) {
     while (!newerByTopic.isEmpty() && newerByTopic.firstEntry().getValue().end <= position) {
       forgetOldest();

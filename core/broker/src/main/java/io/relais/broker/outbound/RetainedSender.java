@@ -20,20 +20,22 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Sends a client the retained messages for its new subscriptions, one subscription after the
-/// other. It reads them in pages, and a page can cover many subscriptions. With [RetainedOrder], it
-/// also keeps an older retained value from replacing a newer one at the client.
+/// Sends a client the retained messages for its new subscriptions, one subscription after another.
+/// The messages are read in pages, and a page can cover many subscriptions. Together with
+/// [RetainedOrder], this class also keeps an older retained value from replacing a newer value at
+/// the client.
 ///
-/// While the node has plenty of memory, a page waits in the [Backlog] for a slow client. Otherwise,
-/// the rest of the page is forgotten and read again when the client is ready.
+/// While the node has plenty of memory, a page for a slow client waits in the [Backlog]. Otherwise,
+/// the rest of the page is discarded, and read again when the client is ready.
 ///
 /// Owner: the session's loop. Limits: one page of [Command#RETAINED_PAGE] messages, and one entry
 /// for each waiting subscription.
 public final class RetainedSender {
-  private static final int FILTERS_MAX = 1_000; // of a page
+  private static final int FILTERS_MAX = 1_000; // per page
 
-  /// The messages that a scan sends. The store queues those with QoS 1 and 2 for a persistent
-  /// session. If the client could not take the others at the same time, they get their own scan.
+  /// Which messages a scan sends. For a persistent session, the store queues the QoS 1 and 2
+  /// messages. If the client cannot take the QoS 0 messages at the same time, these get a separate
+  /// scan.
   private enum Part {
     ALL,
     QUEUED,
@@ -42,7 +44,7 @@ public final class RetainedSender {
 
   /// A subscription whose retained messages have not all been sent.
   ///
-  /// @param after the topic of the last message; null: none was sent
+  /// @param after the topic of the last message that was sent, or null if none has been sent
   private record Scan(
       StoredSubscription subscription,
       @Nullable String after,
@@ -69,15 +71,16 @@ public final class RetainedSender {
   private final ByteBudget newerBudget;
   private final ArrayDeque<Scan> scans = new ArrayDeque<>(0);
   private boolean reading;
-  private int pageMessages = Command.RETAINED_PAGE; // fewer for a client that takes only a few
-  private int awaitedQos = -1; // of the message that the client was not ready for; -1: none
-  private @Nullable Runnable suback; // waits for the first page
+  // reduced for a client that accepts only a few at a time
+  private int pageMessages = Command.RETAINED_PAGE;
+  private int awaitedQos = -1; // QoS of the message that the client was not ready for; -1 if none
+  private @Nullable Runnable suback; // sends the SUBACK, deferred until the first page
 
-  // Topics with a newer retained message that arrived while a page was being read. There are few of
-  // them, because publishers have to wait if the store is slow.
+  // Topics with a newer retained message that arrived while a page was being read. The set stays
+  // small, because publishers have to wait if the store is slow.
   private Set<String> overtaken = Set.of();
 
-  private @Nullable RetainedOrder order; // null: it would be empty, as for most sessions
+  private @Nullable RetainedOrder order; // null while empty, as it is for most sessions
 
   RetainedSender(
       SessionStatus session, Outbound outbound, RemoteNodes remote, ByteBudget newerBudget) {
@@ -97,7 +100,8 @@ public final class RetainedSender {
     return scans.isEmpty();
   }
 
-  /// The client gets a new retained message, so an older one in the current page is out of date.
+  /// Called when the client gets a new retained message. An older message for this topic in the
+  /// page that is being read is then outdated.
   void onNewer(String topic) {
     if (reading) {
       if (overtaken.isEmpty()) {
@@ -110,7 +114,8 @@ public final class RetainedSender {
   /// Sends the retained messages for new subscriptions.
   ///
   /// @param sendSuback sends the SUBACK. It runs before the first page is sent, but only once newly
-  ///   published messages can no longer enter that page, because they would arrive twice
+  ///   published messages can no longer become part of that page, because the client would get them
+  ///   twice
   public void begin(
       List<StoredSubscription> subscriptions,
       Predicate<SubscriptionFilter> isSubscribed,
@@ -126,7 +131,8 @@ public final class RetainedSender {
     }
   }
 
-  /// Sends the pending SUBACK, if any. The store delivers a page's entries before the outcome.
+  /// Sends the pending SUBACK, if any. Also needed when a queue entry arrives, because the store
+  /// delivers a page's entries before the outcome of the command.
   void answerNow() {
     Runnable waiting = suback;
     suback = null;
@@ -135,7 +141,8 @@ public final class RetainedSender {
     }
   }
 
-  /// Continues with subscriptions that an earlier connection did not finish.
+  /// Resumes sending the retained messages that an earlier connection of this session did not
+  /// finish.
   public void resumeSending(Outcome.Claimed claimed, Predicate<SubscriptionFilter> isSubscribed) {
     for (StoredSubscription subscription : claimed.subscriptions()) {
       String after = claimed.owed().get(subscription.filter());
@@ -146,7 +153,7 @@ public final class RetainedSender {
     resumeSending();
   }
 
-  /// Continues after the client has read its messages.
+  /// Resumes sending once the client has caught up.
   void resumeSending() {
     if (!reading && !scans.isEmpty() && (awaitedQos < 0 || outbound.isReadyFor(awaitedQos))) {
       readPage();
@@ -201,7 +208,8 @@ public final class RetainedSender {
     unfinished.reversed().stream().filter(Scan::isWanted).forEachOrdered(scans::addFirst);
   }
 
-  /// @param pages for the first scans. Only the last page can be incomplete
+  /// @param pages one page for each of the first scans in `batch`. Only the last page can be
+  ///   incomplete
   private void onPages(List<Scan> batch, List<RetainedPage> pages) {
     if (!session.isOpen()) { // the client may have sent DISCONNECT after SUBSCRIBE
       return;
@@ -269,7 +277,9 @@ public final class RetainedSender {
     outbound.drain(); // other subscriptions may wait for their retained messages
   }
 
-  /// @return the scan for the messages that must be read again; null if there are none
+  /// Sends the retained messages of one scan, as far as the client and the memory budget allow.
+  ///
+  /// @return the scan for the messages that must be read again, or null if there are none
   private @Nullable Scan sendAll(Scan scan, List<Message> messages) {
     if (!scan.isWanted()) {
       return null;
@@ -303,7 +313,7 @@ public final class RetainedSender {
     onSnapshots(end, outbound.endOfWaiting());
   }
 
-  // ---- order of values
+  // ---- ordering of retained values
 
   private void onSnapshots(long first, long end) {
     if (end > Math.max(first, outbound.firstWaiting()) && session.isOpen()) {
@@ -311,7 +321,7 @@ public final class RetainedSender {
     }
   }
 
-  /// A retained message leaves with QoS 0 while QoS 1 or 2 messages are waiting.
+  /// Called when a retained message is sent with QoS 0 while QoS 1 or 2 messages are waiting.
   void onOvertaking(Message message) {
     if (session.isOpen()) {
       order().onOvertaking(message, outbound.endOfWaiting());
@@ -325,13 +335,14 @@ public final class RetainedSender {
     return order;
   }
 
-  /// Whether a message that has waited must be left out, because the client has a newer value.
+  /// Whether a waiting message is a snapshot that must be skipped, because the client already has a
+  /// newer value.
   boolean isOutdatedSnapshot(Message waited, long position) {
     return order != null && order.isSnapshot(position) && order.newerThan(waited, position) != null;
   }
 
-  /// A message that has waited was sent. If a newer value has overtaken it, sends that value again,
-  /// with the same flag and subscription identifiers.
+  /// Called after a waiting message has been sent. If a newer retained value has overtaken that
+  /// message, sends the newer value again, with the same retain flag and subscription identifiers.
   void repeatNewer(Message waited, long position, boolean retain, int[] ids) {
     Message newer = order == null ? null : order.newerThan(waited, position);
     if (newer != null && !newer.isExpired(loop.nowMillis())) {
@@ -339,7 +350,8 @@ public final class RetainedSender {
     }
   }
 
-  /// Waiting messages may have been sent.
+  /// Called after waiting messages may have been sent, to discard ordering records that are no
+  /// longer needed.
   void onDrained() {
     forgetBefore(outbound.firstWaiting());
   }

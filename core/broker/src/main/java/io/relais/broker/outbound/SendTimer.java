@@ -2,8 +2,9 @@ package io.relais.broker.outbound;
 
 import io.relais.broker.loop.Loop;
 
-/// Measures how long a client takes to acknowledge messages, and reports it to [SlowSubscribers].
-/// It measures one QoS 1 or 2 message at a time, until that one or a later one is acknowledged.
+/// Measures how long a client takes to acknowledge messages, and reports slow messages to
+/// [SlowSubscribers]. Only one QoS 1 or 2 message is measured at a time, until that message or a
+/// later one is acknowledged.
 ///
 /// Owner: the session's loop.
 final class SendTimer {
@@ -24,7 +25,8 @@ final class SendTimer {
     this.slow = slow;
   }
 
-  /// A message was sent. If another one is being measured, this costs only one comparison.
+  /// Starts measuring a sent message. If another message is already being measured, the call
+  /// normally costs only one comparison.
   void onSent(long sentSequence, long sentSinceMillis, String sentTopic) {
     if (!slow.isOn()) {
       return;
@@ -50,7 +52,7 @@ final class SendTimer {
     }
   }
 
-  /// The message was dropped and not sent.
+  /// Stops measuring a message that was dropped instead of sent.
   void onDropped(long dropped) {
     if (dropped == sequence) {
       sequence = NONE;
@@ -75,7 +77,7 @@ final class SendTimer {
     }
   }
 
-  /// Messages are waiting for the client.
+  /// Called when messages are waiting for the client.
   void onLag() {
     if (!lags && slow.isOn()) {
       lags = true;

@@ -10,17 +10,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Finds slow subscribers of a loop: those that take long for a message, and those with a growing
-/// number of waiting messages.
+/// Detects the slow subscribers of a loop: subscribers that take a long time to receive a message,
+/// and subscribers with a growing number of waiting messages.
 ///
-/// A session measures one message at a time, with the clock of the loop, so this costs almost
-/// nothing. Only times above the threshold are reported here. The number of waiting messages is
-/// checked from time to time, and only for sessions that have any.
+/// A session measures one message at a time, using the loop's clock, so measuring costs almost
+/// nothing. Only times above the threshold are reported to this class. The number of waiting
+/// messages is checked periodically, and only for sessions that have waiting messages.
 ///
-/// Measurements count for the current half of the time window and the one before.
+/// Time is divided into periods of half the configured window. Measurements from the current period
+/// and the previous period count.
 ///
-/// Owner: the loop. Limits: twice [SlowLimits#count()] subscribers with slow messages. It checks
-/// [#CHECK_BATCH_SIZE] lagging sessions per second.
+/// Owner: the loop. Limits: tracks at most twice [SlowLimits#count()] subscribers with slow
+/// messages, and checks at most [#CHECK_BATCH_SIZE] lagging sessions per second.
 public final class SlowSubscribers {
   private static final int CHECK_BATCH_SIZE = 2_000;
   private static final long CHECK_INTERVAL_MILLIS = 1_000;
@@ -46,9 +47,9 @@ public final class SlowSubscribers {
   private static final class Lag {
     final Outbound outbound;
     long half;
-    long waiting; // when this half began
+    long waiting; // at the start of the current period
     long sinceMillis;
-    long waitingBefore; // when the half before began
+    long waitingBefore; // at the start of the previous period
     long sinceMillisBefore;
 
     Lag(Outbound outbound, long waiting, long period, long nowMillis) {
@@ -61,7 +62,7 @@ public final class SlowSubscribers {
     }
   }
 
-  private long thresholdMillis = Long.MAX_VALUE; // detection is off
+  private long thresholdMillis = Long.MAX_VALUE; // the maximum value disables detection
   private int count = 1;
   private long halfMillis = 1;
   private final Map<String, Slow> slow = new HashMap<>();
@@ -93,7 +94,8 @@ public final class SlowSubscribers {
     lagging.clear();
   }
 
-  /// A message has reached the threshold. It may still be unacknowledged.
+  /// Records a message whose latency has reached the threshold. The message may still be
+  /// unacknowledged.
   void onLatency(Outbound outbound, long tookMillis, String topic, long nowMillis) {
     if (tookMillis < floorMillis && !slow.containsKey(outbound.clientId())) {
       return;
@@ -172,7 +174,7 @@ public final class SlowSubscribers {
       return;
     }
     lookedAtMillis = nowMillis;
-    floorMillis = 0; // the window slides
+    floorMillis = 0; // reset, because old entries may have expired
     for (int n = Math.min(lagging.size(), CHECK_BATCH_SIZE); n > 0; n--) {
       Lag lag = lagging.remove();
       if (checkLag(lag, nowMillis)) {
@@ -202,7 +204,7 @@ public final class SlowSubscribers {
     return true;
   }
 
-  /// The slowest subscribers, by latency and by growth.
+  /// Returns the slowest subscribers, by latency and by growth in the number of waiting messages.
   public List<SlowSubscriber> worst(long nowMillis) {
     slow.values().removeIf(tracked -> isOver(tracked, nowMillis));
     Map<String, SlowSubscriber> found = new HashMap<>();

@@ -39,7 +39,7 @@ public final class SubscriberAcks {
     if (!sent.is(State.SENT_QOS_1)) {
       throw wrongAck(PacketType.PUBACK, packetId, 2);
     }
-    outbound.onAcknowledged(sent); // whatever its reason says [MQTT-4.4.0-2] [MQTT-4.8.2-6]
+    outbound.onAcknowledged(sent); // regardless of the reason code [MQTT-4.4.0-2] [MQTT-4.8.2-6]
   }
 
   public void onPubrec(int packetId, int reasonCode) throws MalformedPacket {
@@ -47,8 +47,9 @@ public final class SubscriberAcks {
     Sent sent = unacknowledged(packetId);
     ProtocolVersion version = session.client().version();
     if (sent == null) {
-      // An error ends the exchange [MQTT-4.3.3-4]. Some clients repeat PUBREC after a reconnect. If
-      // they got PUBREL before the redelivered PUBLISH, they would treat it as a new message.
+      // An error code ends the exchange [MQTT-4.3.3-4]. Do not respond during redelivery either:
+      // some clients repeat PUBREC after a reconnect, and if they got PUBREL before the redelivered
+      // PUBLISH, they would treat that PUBLISH as a new message.
       if (reasonCode < 0x80 && !queue.sendsAgain()) {
         int code = version.isV5() ? ReasonCode.PACKET_IDENTIFIER_NOT_FOUND.code() : 0;
         out.writeAck(PacketType.PUBREL, packetId, code, version);

@@ -6,14 +6,16 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The QoS 1 and 2 messages that were sent to a client and still have their packet IDs. The
-/// messages themselves are in the queue in the store. Those of transient sessions are not kept.
+/// Tracks the QoS 1 and 2 messages that were sent to a client and still hold their packet IDs. The
+/// messages themselves are in the session's queue in the store. For transient sessions, the
+/// messages are not kept.
 ///
-/// A busy window keeps the [Sent] object of a finished message in its slot for reuse. So sending
-/// allocates nothing, and in-order acknowledgements read neighboring memory. A reused object
-/// usually needs no new references either, each of which would cost a memory fence with G1.
+/// A busy window keeps the [Sent] object of a finished message in its slot for reuse, so sending
+/// allocates nothing, and in-order acknowledgements read neighboring memory. Reusing an object
+/// usually avoids writing references too, and each such write would cost a memory fence with the G1
+/// collector.
 ///
-/// Owner: the session's loop. Limits: [#IDS] messages. Their memory counts in [LoopBudgets].
+/// Owner: the session's loop. Limits: [#IDS] messages. Their memory is charged to [LoopBudgets].
 final class Window {
   static final int IDS = 65_535;
 
@@ -33,14 +35,14 @@ final class Window {
   /// A sent message. Must not be used after [#free].
   static final class Sent {
     long sequence;
-    int packetId; // 0: a spare object, kept for reuse
+    int packetId; // 0 marks a spare object that is kept for reuse
     long millis;
     int payloadBytes;
-    @Nullable String topic; // null: it is not kept here
-    int storedBytes; // for QueueSender
-    int number; // these two for InFlightPacer
+    @Nullable String topic; // null if the topic is not kept
+    int storedBytes; // used by QueueSender
+    int number; // `number` and `bytesSoFar` are used by InFlightPacer
     long bytesSoFar;
-    private byte state; // an ordinal
+    private byte state; // ordinal of a `State`
     private @Nullable Sent next; // collision chain. A spare object is always alone in its slot
 
     boolean is(State expected) {
@@ -58,7 +60,7 @@ final class Window {
 
   private final LoopBudgets budgets;
 
-  /// A hash table by packet ID. A HashMap would need three objects per message.
+  /// A hash table keyed by packet ID. A `HashMap` would need three objects per message.
   private @Nullable Sent[] slots = EMPTY;
 
   private int size;
@@ -81,7 +83,8 @@ final class Window {
     return size < IDS;
   }
 
-  /// The first sequence at or after `from` whose [#usualId] is free. Requires a free ID.
+  /// Returns the first sequence at or after `from` whose [#usualId] is free. At least one packet ID
+  /// must be free.
   long firstFree(long from) {
     long sequence = from;
     while (get(usualId(sequence)) != null) {
@@ -99,7 +102,7 @@ final class Window {
     return candidate;
   }
 
-  /// @param packetId must be free
+  /// @param packetId a packet ID that is currently free
   Sent add(
       long sequence,
       int packetId,
@@ -149,13 +152,14 @@ final class Window {
     slots[slot(sent.packetId)] = sent;
   }
 
-  /// The message is no longer in flight. It keeps its packet ID until [#free].
+  /// Marks a message as no longer in flight. The message keeps its packet ID until [#free] is
+  /// called.
   void finish(Sent sent) {
     sent.enter(State.DONE);
     inFlight--;
   }
 
-  /// Does nothing after [#end].
+  /// Releases the packet ID of a message. Does nothing after [#end].
   void free(Sent sent) {
     if (sent.packetId == 0) {
       return;
@@ -187,7 +191,7 @@ final class Window {
     inFlight = 0;
   }
 
-  /// The oldest first.
+  /// Returns the unacknowledged messages, oldest first.
   List<Sent> unacknowledged() {
     List<Sent> all = all();
     all.removeIf(sent -> sent.is(State.DONE));

@@ -3,18 +3,20 @@ package io.relais.broker.rate;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The limits of one client, user, address or listener. Null means unlimited.
+/// The token buckets of one client, user, address or listener. A null bucket means that there is no
+/// limit.
 ///
-/// Owner: any loop. `connections` and `waits` change only inside the map that contains them.
+/// Owner: any loop. `connections` and `isEvictionQueued` change only inside atomic operations of
+/// the map that contains this object.
 final class Allowance {
   final @Nullable Rate connects;
   final @Nullable Rate messages;
   final @Nullable Rate messageBytes;
   final @Nullable Rate subscribes;
-  int connections; // that use it
-  boolean waits; // to be looked at again, and forgotten
+  int connections; // number of connections that use this allowance
+  boolean waits; // queued for an eviction check
 
-  /// What is limited. Nodes send each other the position in this list.
+  /// What a bucket limits. Nodes send each other the ordinals of these constants.
   enum Kind {
     CONNECTS,
     MESSAGES,
@@ -22,7 +24,8 @@ final class Allowance {
     SUBSCRIBES
   }
 
-  /// @param report is told how much was used, for the other nodes; null: nobody is
+  /// @param report receives the usage that must be sent to the other nodes, or null if usage is not
+  ///   shared
   Allowance(RateLimits limits, int loops, @Nullable ObjLongConsumer<Kind> report) {
     this.connects = rate(Kind.CONNECTS, limits.connections(), loops, report);
     this.messages = rate(Kind.MESSAGES, limits.messages(), loops, report);
@@ -37,7 +40,7 @@ final class Allowance {
         : new Rate(perSecond, loops, report == null ? null : nanos -> report.accept(kind, nanos));
   }
 
-  /// Counts use on another node.
+  /// Charges usage that another node has reported.
   void pay(Kind kind, long nanos, long nowMillis) {
     Rate rate =
         switch (kind) {

@@ -7,18 +7,18 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// The limits of all clients, users, addresses or listeners, by name. They are forgotten when no
-/// connection uses them and everything is paid for.
+/// The token buckets of all clients, users, addresses or listeners, keyed by name. An entry is
+/// evicted when no connection uses it and its buckets have refilled completely.
 ///
-/// Owner: any loop, when clients connect or disconnect. Messages do not use it. Limits: a number of
-/// names. All further ones share one limit. Use that waits for the other nodes is forgotten above
-/// [#USED_BYTES_MAX].
+/// Owner: any loop, when clients connect or disconnect. Publishing a message needs no lookup here.
+/// Limits: at most `namesMax` names. All further names share one allowance. Usage that is waiting
+/// to be sent to the other nodes is capped at [#USED_BYTES_MAX], and any more is discarded.
 final class Allowances {
-  private static final int LOOKED_AT = 4; // of those that wait, for each that comes
+  private static final int LOOKED_AT = 4; // eviction candidates checked per lookup
 
   private static final int USED_BYTES_MAX = 4 << 20;
 
-  /// Use that the other nodes do not know yet.
+  /// Usage that has not been reported to the other nodes yet.
   private record Use(String name, Allowance.Kind kind, long nanos) {
     int bytes() {
       return 64 + name.length();
@@ -46,7 +46,9 @@ final class Allowances {
     this.ofOthers = new Allowance(limits, loops, null);
   }
 
-  /// @param name null: unlimited
+  /// Takes a token for a connection attempt, and returns whether one was available.
+  ///
+  /// @param name the client ID, user name, address or listener, or null if no limit applies
   boolean mayConnect(@Nullable String name, long nowMillis) {
     if (name == null || limits.connections() == 0) {
       return true;
@@ -55,9 +57,9 @@ final class Allowances {
     return of(name, nowMillis, 0).mayConnect(nowMillis);
   }
 
-  /// Returns the limits for a connection, which must [#release] them.
+  /// Returns the allowance for a connection, which must later [#release] it.
   ///
-  /// @return null: unlimited
+  /// @return null if no limit applies
   @Nullable Allowance use(@Nullable String name, long nowMillis) {
     if (name == null
         || limits.messages() == 0 && limits.messageBytes() == 0 && limits.subscribes() == 0) {
@@ -144,7 +146,7 @@ final class Allowances {
     return !used.isEmpty();
   }
 
-  /// See [Rates#writeUse].
+  /// Writes the usage that has not been reported yet, see [Rates#writeUse].
   boolean writeUse(ByteWriter to) {
     int count = used.size();
     to.variable(count);

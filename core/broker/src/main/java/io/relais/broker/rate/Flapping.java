@@ -6,14 +6,16 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
-/// Finds clients that connect too often, for example two devices with the same client ID that keep
-/// disconnecting each other. If this is on, each connection costs one task.
+/// Detects clients that connect too often, for example two devices with the same client ID that
+/// keep disconnecting each other. If detection is enabled, each connection costs one task on a
+/// loop.
 ///
-/// Owner: any thread. A loop, chosen by the hash of the client ID, counts its connections.
+/// Owner: any thread. The connections of a client ID are counted on one loop, which is chosen by
+/// the hash of the ID.
 public final class Flapping {
   private static final int IDS_MAX = 100_000;
 
-  /// The limits, and the counts of each loop.
+  /// The current limits, and the connection history that each loop keeps.
   private record Watching(FlappingLimits limits, List<FlappingWatch> watches) {}
 
   private final List<? extends Executor> loops;
@@ -34,15 +36,15 @@ public final class Flapping {
         loops.stream().map(loop -> new FlappingWatch(limits, IDS_MAX / loops.size())).toList());
   }
 
-  /// Changes the limits. If they are different, counting starts again.
+  /// Changes the limits. If they differ from the current limits, counting starts again.
   public void change(FlappingLimits limits) {
     if (!limits.equals(watching.limits)) {
       watching = watch(limits);
     }
   }
 
-  /// Sets who is told about clients that connect too often, with the duration of their ban. It runs
-  /// on a loop, so it must not wait.
+  /// Sets the callback that receives the ID of a client that connects too often, and the duration
+  /// of its ban. The callback runs on a loop, so it must not block.
   public void onFound(BiConsumer<String, Duration> ban) {
     found = ban;
   }
@@ -64,7 +66,7 @@ public final class Flapping {
             });
   }
 
-  /// How many client IDs had no room.
+  /// Returns how many client IDs were evicted early because the history was full.
   public long forgotten() {
     return watching.watches.stream().mapToLong(loopWatch -> loopWatch.forgotten.get()).sum();
   }

@@ -5,14 +5,14 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Remembers when clients have connected, to find those that connect too often.
+/// Records when clients have connected, to detect clients that connect too often.
 ///
-/// Owner: one loop. Limits: a number of client IDs. The one that has not connected for the longest
-/// time is forgotten first. Client IDs longer than [#ID_LENGTH_MAX] are ignored.
+/// Owner: one loop. Limits: at most `idsMax` client IDs. The ID that has not connected for the
+/// longest time is evicted first. Client IDs longer than [#ID_LENGTH_MAX] are ignored.
 final class FlappingWatch {
   static final int ID_LENGTH_MAX = 1_024;
 
-  /// The last connections of a client, in a ring that grows as needed.
+  /// The times of a client's most recent connections, in a ring buffer that grows as needed.
   private static final class Times {
     private long[] millis = new long[1];
     private int next;
@@ -44,7 +44,8 @@ final class FlappingWatch {
     }
   }
 
-  /// IDs that had no room. Any thread may read it.
+  /// The number of client IDs that were evicted early because the history was full. May be read
+  /// from any thread.
   final AtomicLong forgotten = new AtomicLong();
 
   private final int attempts;
@@ -58,9 +59,9 @@ final class FlappingWatch {
     this.idsMax = idsMax;
   }
 
-  /// Call this after the client has connected.
+  /// Records that a client has connected.
   ///
-  /// @return whether it connects too often. If so, its times are forgotten
+  /// @return whether the client connects too often. If so, its history is cleared
   boolean onConnected(String clientId, long nowMillis) {
     if (clientId.length() > ID_LENGTH_MAX) {
       return false;

@@ -6,21 +6,25 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Limits how much may happen in a second. All loops share it without a lock. It stores the time
-/// until which everything so far is paid for. After a quiet time, this can be up to a second ago.
-/// Messages are always accepted, but then their connection pauses until that time. Other requests
-/// are refused while that time is in the future.
+/// A lock-free token bucket that all loops share. It refills at `perSecond` tokens per second and
+/// holds at most one second of tokens, which is the maximum burst.
 ///
-/// For messages, each loop takes the amount of a millisecond in advance. So the shared time need
-/// not change for each message.
+/// Instead of a token count, the bucket stores `paidNanos`: the time at which its balance is zero.
+/// If that time is a second or more in the past, the bucket is full. If it is in the future, the
+/// bucket is in debt. Messages are always accepted, even if they put the bucket into debt, but
+/// their connection then pauses until the refill has covered the debt. Other requests are refused
+/// if no token is available.
 ///
-/// Owner: any loop. Each has its own place in `ahead`.
+/// For messages, each loop prefetches the tokens of one millisecond, so that the shared state need
+/// not change for every message.
+///
+/// Owner: any loop. Each loop has its own slot in `prefetched`.
 final class Rate {
   private static final VarHandle PAID;
   private static final long SECOND_NANOS = 1_000_000_000;
   private static final long MILLI_NANOS = 1_000_000;
   private static final long REPORTED_NANOS = 50 * MILLI_NANOS;
-  private static final int APART = 8; // keeps loops on other cache lines
+  private static final int APART = 8; // keeps the loops' slots on separate cache lines
   private static final long[] NONE = {};
 
   static {
@@ -36,11 +40,13 @@ final class Rate {
   private final long perSecond;
   private final long aheadMax;
   private final long[] ahead;
-  private volatile long paidNanos = Long.MIN_VALUE / 2; // long ago
+  // far in the past, so the bucket starts full
+  private volatile long paidNanos = Long.MIN_VALUE / 2;
 
-  /// @param perSecond at least 1
-  /// @param loops the number of loops that take amounts in advance; 0: nothing is taken in advance
-  /// @param report is told from time to time how much was used, see [#pay]; null: nobody is
+  /// @param perSecond the refill rate in tokens per second, at least 1
+  /// @param loops the number of loops that prefetch tokens, or 0 to disable prefetching
+  /// @param report periodically receives the cost of the consumed tokens (see [#pay]), or null if
+  ///   usage is not reported
   Rate(long perSecond, int loops, @Nullable LongConsumer report) {
     this.report = report;
     this.perSecond = perSecond;
@@ -48,9 +54,9 @@ final class Rate {
     this.ahead = aheadMax == 0 ? NONE : new long[(loops + 1) * APART];
   }
 
-  /// Counts what has already happened.
+  /// Consumes `n` tokens for work that has already happened, even if the bucket goes into debt.
   ///
-  /// @return how long to wait, in nanoseconds; 0: do not wait
+  /// @return how long the caller must wait, in nanoseconds, or 0 if it need not wait
   long charge(long n, int loop, long nowMillis) {
     long taken = n;
     if (aheadMax > 0) {
@@ -74,10 +80,11 @@ final class Rate {
     }
   }
 
-  /// Counts use on this node or on another.
+  /// Removes tokens that were consumed on this node or on another node, even if the bucket goes
+  /// into debt.
   ///
-  /// @param cost the time that the limit needs to allow this much, in nanoseconds
-  /// @return how long to wait, in nanoseconds
+  /// @param cost the time needed to refill these tokens, in nanoseconds
+  /// @return how long until the bucket is out of debt, in nanoseconds
   long pay(long cost, long nowMillis) {
     long nowNanos = nowMillis * MILLI_NANOS;
     while (true) {
@@ -89,7 +96,7 @@ final class Rate {
     }
   }
 
-  /// Counts one, if the limit allows it.
+  /// Consumes one token if one is available, and returns whether it did.
   boolean take(long nowMillis) {
     long nowNanos = nowMillis * MILLI_NANOS;
     while (true) {
@@ -109,12 +116,12 @@ final class Rate {
     return n * SECOND_NANOS / perSecond;
   }
 
-  /// How long to wait until everything is paid for, in nanoseconds.
+  /// Returns how long until the bucket is out of debt, in nanoseconds.
   long owedNanos(long nowMillis) {
     return Math.max(0, paidNanos - nowMillis * MILLI_NANOS);
   }
 
-  /// Whether the limit is unused, so that this object can be replaced by a new one.
+  /// Whether the bucket is full, so that it can be replaced by a new bucket without any effect.
   boolean isQuiet(long nowMillis) {
     return paidNanos <= nowMillis * MILLI_NANOS - SECOND_NANOS;
   }

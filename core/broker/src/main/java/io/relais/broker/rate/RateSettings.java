@@ -2,10 +2,10 @@ package io.relais.broker.rate;
 
 /// The rate limits for each client, user, address and listener.
 ///
-/// @param client for each client ID
-/// @param user for each user name. Clients without one are not limited together
-/// @param address for each IPv4 address, or for the first 64 bits of an IPv6 address
-/// @param listener for each listener
+/// @param client the limits per client ID
+/// @param user the limits per user name. They do not apply to clients without a user name
+/// @param address the limits per IPv4 address, or per 64-bit prefix of an IPv6 address
+/// @param listener the limits per listener
 public record RateSettings(
     RateLimits client, RateLimits user, RateLimits address, RateLimits listener) {
   public static final RateSettings OFF =

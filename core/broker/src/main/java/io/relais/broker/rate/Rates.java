@@ -8,15 +8,17 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Limits how fast clients may connect, publish and subscribe: each client alone, and all clients
-/// of a user, an address or a listener together. In a cluster, the limits of users and addresses
-/// apply to all nodes together: each node tells the others what was used.
+/// Limits how fast clients may connect, publish and subscribe. There are limits for each client,
+/// and shared limits for all clients of a user, an address or a listener. In a cluster, the limits
+/// of users and addresses apply to all nodes together, so each node reports its usage to the other
+/// nodes.
 ///
-/// Owner: any loop. Limits: those of [Allowances].
+/// Owner: any loop. Limits: see [Allowances].
 public final class Rates {
-  private static final int AWAY_MAX = 100_000; // names without a connection
+  private static final int AWAY_MAX = 100_000; // room for names without a connection
 
-  /// Whose limit is exceeded, if it is none of `limits.rates`.
+  /// The scope that is reported when a tenant's limit is exceeded. All other scopes are names under
+  /// `limits.rates`.
   public static final String TENANT = "tenant";
 
   private final int loops;
@@ -28,7 +30,7 @@ public final class Rates {
   private final Allowances addresses;
   private final Allowances listeners;
 
-  /// @param connectionsMax of all listeners together
+  /// @param connectionsMax the total connection limit of all listeners
   /// @param clustered whether there are other nodes
   public Rates(RateSettings settings, int loops, int connectionsMax, boolean clustered) {
     this.loops = loops;
@@ -41,7 +43,8 @@ public final class Rates {
     this.listeners = new Allowances(settings.listener(), loops, names, false);
   }
 
-  /// Connections get new limits with their next [#throttle].
+  /// Replaces the tenants' limits. A connection gets the new limits the next time that it calls
+  /// [#throttle].
   public void setTenants(Map<Mount, RateLimits> limits) {
     Map<Mount, Allowances> next = new HashMap<>();
     limits.forEach(
@@ -61,10 +64,11 @@ public final class Rates {
     return client.mount() == null ? null : tenants.get(client.mount());
   }
 
-  /// Counts a connection before the login. It checks the address first, so that one address cannot
-  /// use up the limit of the listener.
+  /// Counts a connection attempt before the login. The address is checked first, so that one
+  /// address cannot use up the limit of the listener.
   ///
-  /// @return whose limit is exceeded, or null
+  /// @return the scope of the exceeded limit (`address` or `listener`), or null if no limit is
+  ///   exceeded
   public @Nullable String exceededBeforeLogin(Client client, long nowMillis) {
     if (!on) {
       return null;
@@ -75,10 +79,11 @@ public final class Rates {
     return listeners.mayConnect(client.listener(), nowMillis) ? null : "listener";
   }
 
-  /// Counts a connection after the login. Only now the client is known, so nobody can use up the
-  /// limits of another client.
+  /// Counts a connection attempt after the login. These limits are checked only once the client's
+  /// identity is known, so that nobody can use up the limits of another client.
   ///
-  /// @return whose limit is exceeded, or null
+  /// @return the scope of the exceeded limit (`tenant`, `client` or `user`), or null if no limit is
+  ///   exceeded
   public @Nullable String exceededAfterLogin(Client admitted, long nowMillis) {
     Allowances tenant = ofTenant(admitted);
     if (tenant != null && !tenant.mayConnect(TENANT, nowMillis)) {
@@ -93,7 +98,7 @@ public final class Rates {
     return users.mayConnect(admitted.username(), nowMillis) ? null : "user";
   }
 
-  /// The throttle of a connection. Release it when the connection closes.
+  /// Creates the throttle for a connection. The caller must release it when the connection closes.
   ///
   /// @return null if there are no limits
   public @Nullable Throttle throttle(Client client, int loop, long nowMillis) {
@@ -112,9 +117,10 @@ public final class Rates {
     return throttle.isEmpty() ? null : throttle;
   }
 
-  /// Writes what was used since the last call, for the other nodes. One thread calls this.
+  /// Writes the usage since the last call, to be sent to the other nodes. Only one thread may call
+  /// this method.
   ///
-  /// @return whether anything was used
+  /// @return whether there was any usage
   public boolean writeUse(ByteWriter to) {
     boolean byUsers = users.writeUse(to);
     boolean isUsed = addresses.writeUse(to) || byUsers;
@@ -128,7 +134,7 @@ public final class Rates {
     return isUsed;
   }
 
-  /// Counts what [#writeUse] has written on another node. Any thread.
+  /// Charges the usage that [#writeUse] has written on another node. May be called from any thread.
   public void readUse(ByteReader from, long nowMillis) {
     users.readUse(from, nowMillis);
     addresses.readUse(from, nowMillis);

@@ -5,14 +5,14 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rate limits of a connection: those of its client, and those that it shares with other
-/// clients.
+/// The token buckets that limit a connection: the buckets of its client ID, and the buckets that it
+/// shares with other clients.
 ///
 /// Owner: the connection's loop.
 public final class Throttle {
   private static final Rate[] NONE = {};
   private static final long MILLI_NANOS = 1_000_000;
-  private static final long LEAST_MILLIS = 10; // so that a pause is worth its while
+  private static final long LEAST_MILLIS = 10; // a shorter pause is not worth the overhead
   private static final long MOST_MILLIS = 1_000;
 
   private record Held(Allowances from, String name, Allowance allowance) {}
@@ -51,9 +51,9 @@ public final class Throttle {
     return held.isEmpty();
   }
 
-  /// Counts a PUBLISH.
+  /// Charges a PUBLISH to the buckets.
   ///
-  /// @return how long to stop reading from the connection, in milliseconds; 0: do not stop
+  /// @return how long to stop reading from the connection, in milliseconds, or 0 to keep reading
   public long onPublish(int bytes, long nowMillis) {
     long nanos = 0;
     for (Rate rate : messages) {
@@ -65,9 +65,9 @@ public final class Throttle {
     return nanos == 0 ? 0 : pauseMillis(nanos);
   }
 
-  /// Called after a pause.
+  /// Checks after a pause whether any bucket is still in debt.
   ///
-  /// @return how much longer to wait, in milliseconds; 0: continue
+  /// @return how much longer to pause, in milliseconds, or 0 to resume reading
   public long moreMillis(long nowMillis) {
     long nanos = 0;
     for (Rate rate : messages) {
@@ -83,7 +83,8 @@ public final class Throttle {
     return Math.clamp(nanos / MILLI_NANOS + 1, LEAST_MILLIS, MOST_MILLIS);
   }
 
-  /// Counts a filter of a SUBSCRIBE, if all limits allow it.
+  /// Takes a token from each bucket for one filter of a SUBSCRIBE. Returns false as soon as a
+  /// bucket has no token.
   public boolean maySubscribe(long nowMillis) {
     for (Rate rate : subscribes) {
       if (!rate.take(nowMillis)) {

@@ -1,4 +1,5 @@
-/// How fast clients may connect, publish and subscribe: [io.relais.broker.rate.Rates].
+/// Limits how fast clients may connect, publish and subscribe. Start with
+/// [io.relais.broker.rate.Rates].
 @NullMarked
 package io.relais.broker.rate;
 

@@ -51,7 +51,8 @@ public final class Conversion {
     };
   }
 
-  /// Those that are not null, by name. Only a record has any.
+  /// Returns the non-null components of a record, keyed by name. For any other object, returns an
+  /// empty map.
   public static Map<String, Object> components(Object value) {
     Map<String, Object> components = new HashMap<>();
     if (value instanceof Record) {
@@ -71,7 +72,8 @@ public final class Conversion {
     return components;
   }
 
-  /// Makes a record, and throws what its constructor throws.
+  /// Creates a record from the values of its components. A runtime exception from its constructor
+  /// is rethrown unwrapped.
   public static <T> T construct(Class<T> type, Function<RecordComponent, @Nullable Object> values) {
     List<Class<?>> types = new ArrayList<>();
     List<@Nullable Object> arguments = new ArrayList<>();

@@ -1,4 +1,5 @@
-/// What the types of earlier releases share. See docs/decisions/0060-promised-java-types.md.
+/// Code shared by the types that are kept for compatibility with earlier releases. See
+/// docs/decisions/0060-promised-java-types.md.
 @NullMarked
 package io.relais.broker.released;
 

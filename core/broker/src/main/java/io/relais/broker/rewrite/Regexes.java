@@ -5,29 +5,29 @@ import com.google.re2j.PatternSyntaxException;
 import java.util.ArrayDeque;
 import java.util.HexFormat;
 
-/// Compiles RE2 expressions. No other class may call [Pattern#compile], because RE2/J 1.8 fails to
-/// return for two kinds of expressions:
+/// Compiles RE2 expressions. No other class may call [Pattern#compile], because RE2/J 1.8 hangs or
+/// runs out of memory on two kinds of expressions:
 ///
-/// - It never finishes folding the case of the letters U+1C80 to U+1C88. The JDK gives them
-///   upper-case forms that the tables of RE2/J do not lead back from.
-/// - It expands nested repetitions like `((a{1000}){1000}){1000}` until the heap is full.
+/// - Case folding of the letters U+1C80 to U+1C88 never terminates. The JDK maps them to upper-case
+///   forms, but the tables of RE2/J do not map those forms back.
+/// - Nested repetitions like `((a{1000}){1000}){1000}` are expanded until the heap is full.
 ///
-/// To refuse only those expressions, this class reads an expression as RE2/J's parser does. It
-/// leaves syntax errors to that parser.
+/// To reject only these expressions, this class scans an expression in the same way as RE2/J's
+/// parser. It leaves syntax errors to that parser.
 ///
-/// Owner: an instance reads one expression, on the caller's thread. Limits: [#EXPANDED_MAX].
+/// Owner: an instance scans one expression, on the caller's thread. Limits: [#EXPANDED_MAX].
 public final class Regexes {
   private static final int FIRST_UNFOLDABLE = 0x1C80;
   private static final int LAST_UNFOLDABLE = 0x1C88;
 
-  // RE2/J does not fold a range that includes both of these.
+  // RE2/J skips case folding for a range that includes both of these characters.
   private static final int FIRST_FOLDED = 'A';
   private static final int LAST_FOLDED = 0x1044F;
 
-  /// The number of characters and classes after all repetitions are written out.
+  /// The maximum number of characters and character classes after all repetitions are expanded.
   private static final int EXPANDED_MAX = 1_000_000;
 
-  /// RE2/J refuses a higher count in `{}` itself.
+  /// The highest count in `{}` that RE2/J accepts. RE2/J itself rejects higher counts.
   private static final int REPETITIONS_MAX = 1_000;
 
   /// The state at the start of a group.
@@ -44,19 +44,22 @@ public final class Regexes {
     this.source = source;
   }
 
-  /// @throws PatternSyntaxException if the expression is invalid, or RE2/J would not return
+  /// @throws PatternSyntaxException if the expression is invalid, or would make RE2/J hang or run
+  ///   out of memory
   public static Pattern compile(String source) {
     return compile(source, 0);
   }
 
-  /// @param flags those of [Pattern]
-  /// @throws PatternSyntaxException if the expression is invalid, or RE2/J would not return
+  /// @param flags the flags, as defined by [Pattern]
+  /// @throws PatternSyntaxException if the expression is invalid, or would make RE2/J hang or run
+  ///   out of memory
   static Pattern compile(String source, int flags) {
     check((flags & Pattern.CASE_INSENSITIVE) == 0 ? source : "(?i)" + source);
     return Pattern.compile(source, flags);
   }
 
-  /// @throws PatternSyntaxException if RE2/J would not return. Syntax errors are not detected
+  /// @throws PatternSyntaxException if the expression would make RE2/J hang or run out of memory.
+  ///   Syntax errors are not detected
   public static void check(String source) {
     new Regexes(source).read();
   }
@@ -80,7 +83,8 @@ public final class Regexes {
     }
   }
 
-  /// Flags apply until the end of the group that contains them, or that they begin.
+  /// Reads the start of a group and its flags. Flags such as `(?i)` apply until the end of the
+  /// enclosing group, and flags such as `(?i:` until the end of the group that they open.
   private void readGroupStart() {
     var group = new OpenGroup(ignoresCase, expanded);
     if (skip("?")) {
@@ -138,7 +142,7 @@ public final class Regexes {
 
   private void readClass() {
     skip("^");
-    int first = at; // where `]` is an ordinary character
+    int first = at; // at this position, `]` is an ordinary character
     while (at < source.length() && (at == first || !skip("]"))) {
       int start = at;
       if (!skipNamedClass()) {
@@ -150,7 +154,8 @@ public final class Regexes {
     countOne();
   }
 
-  /// Skips `[:alpha:]`, `\p{Greek}`, `\pL` or `\d`. These cannot begin a range, and never hang.
+  /// Skips `[:alpha:]`, `\p{Greek}`, `\pL` or `\d`. These classes cannot begin a range, and never
+  /// make RE2/J hang.
   private boolean skipNamedClass() {
     if (source.startsWith("[:", at)) {
       return skipPast(":]");
@@ -216,7 +221,7 @@ public final class Regexes {
     lastExpanded = 1;
   }
 
-  /// @return 0 at the end
+  /// @return the next code point, or 0 at the end of the expression
   private int next() {
     if (at == source.length()) {
       return 0;

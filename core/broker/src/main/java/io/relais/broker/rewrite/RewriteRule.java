@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A rule that rewrites topics.
 ///
-/// @param source a filter for the topics that the rule applies to. Filters of subscriptions are
-///   compared as if they were topics
+/// @param source a filter for the topics that the rule applies to. Subscription filters are matched
+///   against it as if they were topics
 /// @param regex an RE2 expression that must match somewhere in the topic
-/// @param destination the new topic. `$1` to `$9` insert groups of the expression, `%u` the user
-///   name and `%c` the client ID
+/// @param destination the new topic. `$1` to `$9` insert groups of the expression, `%u` inserts the
+///   user name, and `%c` inserts the client ID
 public record RewriteRule(Action action, String source, String regex, String destination) {
   public static final int RULES_MAX = 100;
   public static final int REGEX_LENGTH_MAX = 1_024;
@@ -46,12 +46,12 @@ public record RewriteRule(Action action, String source, String regex, String des
     }
   }
 
-  /// The problem, as the end of a sentence, or null.
+  /// Returns what is wrong with `source`, worded as the end of a sentence, or null if it is valid.
   public static @Nullable String problemWithSource(String source) {
     return Topics.problemWithFilter(source);
   }
 
-  /// The problem, as the end of a sentence, or null.
+  /// Returns what is wrong with `regex`, worded as the end of a sentence, or null if it is valid.
   public static @Nullable String problemWithRegex(String regex) {
     if (regex.isEmpty() || regex.length() > REGEX_LENGTH_MAX) {
       return "has %d characters, but must have 1 to %d".formatted(regex.length(), REGEX_LENGTH_MAX);
@@ -68,9 +68,11 @@ public record RewriteRule(Action action, String source, String regex, String des
     }
   }
 
-  /// The problem, as the end of a sentence, or null.
+  /// Returns what is wrong with `destination`, worded as the end of a sentence, or null if it is
+  /// valid.
   ///
-  /// @param regex defines the groups. If it is invalid itself, this returns null
+  /// @param regex the expression that defines the groups. If it is invalid, group numbers are not
+  ///   checked
   public static @Nullable String problemWithDestination(String destination, String regex) {
     if (destination.startsWith("$") && !destination.matches("(?s)\\$[0-9].*")) {
       return "begins with $, which is reserved";

@@ -5,15 +5,17 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers the rewritten topics of a client, so that each topic is rewritten only once.
+/// Caches the rewritten topics of a client, so that each topic is rewritten only once.
 ///
-/// Owner: the session's loop. Limits: [#SLOTS] topics of up to [#TOPIC_BYTES_MAX] bytes. A new one
-/// replaces another in the same slot.
+/// Owner: the session's loop. Limits: [#SLOTS] topics of up to [#TOPIC_BYTES_MAX] bytes. A new
+/// topic replaces the topic that was cached in the same slot.
 public final class Rewriter {
   private static final int SLOTS = 64;
   private static final int TOPIC_BYTES_MAX = 1_024;
 
-  /// @param to the new topic; null: unchanged
+  /// The result of rewriting the topic `from`.
+  ///
+  /// @param to the new topic, or null if the topic is unchanged
   /// @param refused why the topic cannot be rewritten, or null
   public record Known(byte[] from, byte @Nullable [] to, @Nullable String refused) {}
 
@@ -26,7 +28,7 @@ public final class Rewriter {
     this.client = client;
   }
 
-  /// @return null if this topic is not known yet
+  /// @return the cached result, or null if this topic is not cached
   public @Nullable Known find(byte[] array, int start, int end) {
     Known known = slots[slot(array, start, end)];
     return known != null && Arrays.equals(known.from, 0, known.from.length, array, start, end)
@@ -34,7 +36,7 @@ public final class Rewriter {
         : null;
   }
 
-  /// Rewrites a topic that has been checked, and remembers the result.
+  /// Rewrites a topic that has already been validated, and caches the result.
   public Known of(byte[] array, int start, int end) {
     byte[] from = Arrays.copyOfRange(array, start, end);
     Known known =

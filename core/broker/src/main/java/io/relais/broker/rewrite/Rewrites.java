@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The rules that rewrite topics. The first matching rule applies. Immutable.
 ///
-/// The regular expressions (RE2) take linear time, whatever they contain. If a rule matches a topic
-/// but cannot rewrite it, the topic is refused. So nobody can avoid a rule with an unusual name.
+/// The regular expressions (RE2) run in linear time, whatever they contain. If a rule matches a
+/// topic but cannot rewrite it, the topic is refused, so that nobody can bypass a rule with an
+/// unusual name.
 ///
 /// Limits: [RewriteRule#RULES_MAX] rules, and topics of [#LENGTH_MAX] characters.
 public final class Rewrites {
@@ -27,7 +28,9 @@ public final class Rewrites {
     /// No rule matches.
     record Same() implements Outcome {}
 
-    /// @param rule the number of the rule, from 1
+    /// The topic was rewritten.
+    ///
+    /// @param rule the number of the rule, starting at 1, or 0 if only the mount point was added
     record Other(String topic, int rule) implements Outcome {}
 
     record Refused(String why, int rule) implements Outcome {}
@@ -45,7 +48,7 @@ public final class Rewrites {
     this.rules = List.copyOf(rules);
     this.compiled =
         rules.stream()
-            // `.` must also match line breaks. Otherwise, a topic with a line break could avoid a
+            // `.` must also match line breaks. Otherwise, a topic with a line break could bypass a
             // rule.
             .map(
                 rule ->
@@ -61,7 +64,7 @@ public final class Rewrites {
     return rules.isEmpty();
   }
 
-  /// Rewrites the topic of a message. For delayed messages, this is the inner topic.
+  /// Rewrites the topic of a message. For a delayed message, the rules apply to the inner topic.
   public Outcome ofTopic(String topic, Client client) {
     String inner = DelayedTopic.inner(topic);
     if (client.mount() != null && inner.equals(topic) && topic.startsWith(DelayedTopic.PREFIX)) {
@@ -80,8 +83,8 @@ public final class Rewrites {
     return new Outcome.Other(prefix + other, rule);
   }
 
-  /// Rewrites the filter of a subscription. For shared and exclusive ones, this is the inner
-  /// filter.
+  /// Rewrites the filter of a subscription. For a shared or exclusive subscription, the rules apply
+  /// to the inner filter.
   public Outcome ofFilter(SubscriptionFilter filter, Client client) {
     Outcome outcome = mounted(filter.filter(), client, RewriteRule.Action.SUBSCRIBE);
     if (!(outcome instanceof Outcome.Other(String other, int rule))) {
@@ -94,12 +97,14 @@ public final class Rewrites {
             "%s produces an invalid filter: %s".formatted(cause(rule), problem), rule);
   }
 
-  /// Puts a rewritten filter into a shared or exclusive one.
+  /// Returns a copy of a subscription filter, such as a shared or exclusive filter, with its inner
+  /// filter replaced.
   public static SubscriptionFilter with(SubscriptionFilter filter, String inner) {
     return new SubscriptionFilter(filter.kind(), filter.group(), inner);
   }
 
-  /// The rules see the names of the client, so none can lead out of its mount point.
+  /// Applies the rules, and then adds the client's mount point. The rules see the topic as the
+  /// client wrote it, so no rule can escape the mount point.
   private Outcome mounted(String clientTopic, Client client, RewriteRule.Action action) {
     Mount mount = client.mount();
     Outcome outcome = of(clientTopic, client, action);
@@ -114,7 +119,8 @@ public final class Rewrites {
     };
   }
 
-  /// @param rule as in an [Outcome], where 0 stands for the mount point alone
+  /// @param rule the rule number from an [Outcome], where 0 means that only the mount point was
+  ///   applied
   private static String cause(int rule) {
     return rule == 0 ? "the mount point" : "rule " + rule;
   }
@@ -172,7 +178,7 @@ public final class Rewrites {
     return text == null ? "" : text;
   }
 
-  /// @return null if the name cannot be a single level of a topic
+  /// @return the name, or null if it is not valid as a single topic level
   private static @Nullable String asLevel(@Nullable String name) {
     boolean fits =
         name != null

@@ -1,4 +1,4 @@
-/// Replaces topics by other topics before anything else looks at them:
+/// Rewrites topics before any other part of the broker sees them. Start with
 /// [io.relais.broker.rewrite.Rewrites].
 @NullMarked
 package io.relais.broker.rewrite;

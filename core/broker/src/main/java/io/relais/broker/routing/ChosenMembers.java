@@ -5,7 +5,8 @@ import io.relais.storage.Command;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The members of shared groups that get a message: one of each group, on this node or on another.
+/// The members of shared groups that get a message: one member per group, on this node or on
+/// another node.
 ///
 /// @param elsewhere groups for which another node chooses one of its local members
 /// @param queued groups that get the message through their queue, and choose a member later
@@ -19,7 +20,8 @@ public record ChosenMembers(
     return new ChosenMembers(members, List.of(), List.of());
   }
 
-  /// What the other nodes must know, so that each group gets the message once.
+  /// Returns which node or queue serves each group. The other nodes need this list so that each
+  /// group gets the message only once.
   ///
   /// @param localNode the name of this node
   public List<Command.Served> served(String localNode) {

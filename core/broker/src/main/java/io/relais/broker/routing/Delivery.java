@@ -17,13 +17,14 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The message that a loop is currently handling. It is encoded only once for each MQTT version and
-/// kind of QoS, however many subscribers get it. The loop uses the same object for all messages.
+/// The message that a loop is currently handling. However many subscribers get the message, it is
+/// encoded only once per MQTT version and packet form (QoS 0 without a packet ID, QoS 1 and 2 with
+/// one). The loop reuses this object for all messages.
 ///
-/// With the G1 collector, storing a reference in a long-lived object costs a memory fence. So a
-/// PUBLISH stores only the references that differ from those of the previous message.
+/// With the G1 collector, storing a reference in a long-lived object costs a memory fence. So for
+/// each PUBLISH, only the references that differ from the previous message are stored.
 ///
-/// Owner: the loop. The arrays that it refers to are valid until the next message.
+/// Owner: the loop. The arrays that this object refers to are valid until the next message.
 public final class Delivery {
   private static final byte[] NONE = {};
   private static final int SCRATCH_KEPT_MAX = 1 << 20;
@@ -31,8 +32,8 @@ public final class Delivery {
 
   private final Counters counters;
   private final int loop;
-  private @Nullable RouteCache metered; // where meters are found; null: there are none
-  private TopicMeter @Nullable [] meters; // of the current message
+  private @Nullable RouteCache metered; // used to look up topic meters; null if there are none
+  private TopicMeter @Nullable [] meters; // the current message's meters
 
   // The parts of the message.
   private byte[] topicArray = NONE;
@@ -49,30 +50,31 @@ public final class Delivery {
   private boolean retain;
   private long expiresAtMillis;
   private @Nullable String publisher;
-  private @Nullable Route route; // that the topic and the meters were taken from
+  private @Nullable Route route; // the source of `topic` and `meters`
   private @Nullable PublishView frame; // the last received packet
-  private boolean forwardsFrame; // that packet is the current message, and needs no changes
+  private boolean forwardsFrame; // `frame` is the current message, and needs no changes
   private @Nullable Message message;
   private @Nullable MessageTrace trace; // null unless the message is traced
   private long nowMillis;
-  private @Nullable Delivery unmounted; // reused, like this one
+  private @Nullable Delivery unmounted; // also reused for all messages
   private @Nullable Mount unmountedFrom;
 
-  // The encoded packets: for both versions, with and without packet ID.
+  // The encoded packets, one per form: for both MQTT versions, with and without a packet ID.
   private final byte[][] frames = {NONE, NONE, NONE, NONE};
   private final byte[][] scratch = {NONE, NONE, NONE, NONE};
   private final int[] frameStart = new int[FORMS];
-  private final int[] headLength = new int[FORMS]; // all before the payload; 0: not made yet
-  private final int[] idAt = new int[FORMS]; // from the start of the frame
+  private final int[] headLength = new int[FORMS]; // bytes before the payload; 0 if not encoded yet
+  private final int[] idAt = new int[FORMS]; // offset of the packet ID within the frame
   private boolean hasLargeScratch;
 
-  /// @param loop its index
+  /// @param loop the index of the loop
   Delivery(Counters counters, int loop) {
     this.counters = counters;
     this.loop = loop;
   }
 
-  /// @param routes finds the meters of a topic; null: nothing is measured
+  /// @param routes the cache in which to look up the meters of a topic, or null if no topics are
+  ///   metered
   public void meterBy(@Nullable RouteCache routes) {
     metered = routes;
   }
@@ -93,7 +95,7 @@ public final class Delivery {
     }
   }
 
-  /// Starts with a PUBLISH that is still in its array.
+  /// Makes a PUBLISH that is still in its input array the current message.
   ///
   /// @param namesTopic whether the packet contains the topic of the route. If not, the topic was
   ///   rewritten or is given by an alias
@@ -141,7 +143,8 @@ public final class Delivery {
     }
     if (namesTopic && !aliased) {
       forwardsFrame = true;
-      // The packet can be sent as it is to subscribers with the same version and kind of QoS.
+      // The received bytes can be reused for subscribers with the same MQTT version and packet
+      // form.
       int form = form(view.version().isV5(), qos > 0);
       if (frames[form] != array) {
         frames[form] = array;
@@ -152,7 +155,7 @@ public final class Delivery {
     }
   }
 
-  /// Starts with a message from the store or a backlog.
+  /// Makes a message from the store or a backlog the current message.
   public void begin(Message message, long nowMillis) {
     end();
     this.route = null;
@@ -175,8 +178,8 @@ public final class Delivery {
     clearFrames();
   }
 
-  /// Begins a message, unless it is the current one. So it is prepared only once if several
-  /// sessions get it in a row.
+  /// Makes `next` the current message, unless it already is. A message that several sessions get in
+  /// a row is therefore prepared only once.
   public Delivery of(Message next, long nowMillis) {
     if (message != next) {
       begin(next, nowMillis);
@@ -184,7 +187,8 @@ public final class Delivery {
     return this;
   }
 
-  /// The message as its tenant's clients receive it. The result is valid as long as this delivery.
+  /// Returns the message as its tenant's clients receive it, without the mount point. The result is
+  /// valid as long as this delivery is.
   public Delivery unmounted(Mount mount) {
     if (unmounted == null) {
       unmounted = new Delivery(counters, loop);
@@ -220,7 +224,7 @@ public final class Delivery {
     }
   }
 
-  /// Records what happens to this message.
+  /// Sets the trace that records what happens to this message, or null for no tracing.
   public void follow(@Nullable MessageTrace newTrace) {
     trace = newTrace;
   }
@@ -253,7 +257,7 @@ public final class Delivery {
     return payloadStart;
   }
 
-  /// The packet as it was received; null if it cannot be sent on unchanged.
+  /// Returns the packet as it was received, or null if it cannot be forwarded unchanged.
   @Nullable PublishView frame() {
     return forwardsFrame ? frame : null;
   }
@@ -266,7 +270,8 @@ public final class Delivery {
     return expiresAtMillis;
   }
 
-  /// Returns a copy that can be kept. It is created only once.
+  /// Returns a copy of the current message that the caller may keep. The copy is created only once
+  /// per message.
   public Message message() {
     Message snapshot = message;
     if (snapshot == null) {
@@ -289,11 +294,12 @@ public final class Delivery {
     return length == 0 ? NONE : Arrays.copyOfRange(array, start, start + length);
   }
 
-  /// Writes the PUBLISH for a subscriber without identifiers or topic aliases.
+  /// Writes the PUBLISH for a subscriber that uses neither subscription identifiers nor topic
+  /// aliases.
   ///
-  /// @param packetId 0 for QoS 0
-  /// @return the number of bytes, or -1 if the packet is longer than `lengthMax`. Then nothing is
-  ///   written
+  /// @param packetId the packet ID, or 0 for QoS 0
+  /// @return the number of bytes written, or -1 if nothing was written because the packet is longer
+  ///   than `lengthMax`
   public int write(
       Outbox out, boolean v5, int qos, boolean retain, boolean dup, int packetId, int lengthMax) {
     int form = form(v5, qos > 0);
@@ -308,7 +314,7 @@ public final class Delivery {
     boolean copies = !out.slices(payloadLength);
     int at = out.room(copies ? length : head);
     byte[] to = out.array();
-    boolean isOnePiece = copies && frames[form] == payloadArray; // the received packet
+    boolean isOnePiece = copies && frames[form] == payloadArray; // the frame is the received packet
     System.arraycopy(frames[form], frameStart[form], to, at, isOnePiece ? length : head);
     if (copies && !isOnePiece) {
       System.arraycopy(payloadArray, payloadStart, to, at + head, payloadLength);
@@ -327,7 +333,8 @@ public final class Delivery {
     return length;
   }
 
-  /// Writes the publisher and an MQTT 5.0 PUBLISH, for another node.
+  /// Serializes the message for another node, as the publisher's client ID followed by an MQTT 5.0
+  /// PUBLISH.
   public void writeForNode(ByteWriter to) {
     int form = form(true, qos > 0);
     if (headLength[form] == 0) {
@@ -343,8 +350,9 @@ public final class Delivery {
 
   /// Writes an MQTT 5.0 PUBLISH with subscription identifiers or a topic alias.
   ///
-  /// @param alias 0: none
-  /// @param aliasIsKnown if true, the packet does not contain the topic
+  /// @param alias the topic alias, or 0 for none
+  /// @param aliasIsKnown whether the client already knows the alias, in which case the topic is
+  ///   omitted
   public int writeOwn(
       Outbox out,
       int qos,
@@ -405,8 +413,8 @@ public final class Delivery {
     return length;
   }
 
-  /// Writes a large payload. It is copied, once for all subscribers, only if a socket does not take
-  /// all of it at once.
+  /// Writes a large payload. The payload is copied only if a socket does not accept all of it at
+  /// once, and all subscribers then share that copy.
   private void writePayload(Outbox out) {
     int sent = out.sendStraight(payloadArray, payloadStart, payloadLength);
     if (sent < payloadLength) {
@@ -470,8 +478,9 @@ public final class Delivery {
     return expiresAtMillis == 0 ? 0 : 5;
   }
 
-  /// The remaining time in seconds, rounded up. So a message that is sent on at once keeps its
-  /// expiry. [MQTT-3.3.2-6]
+  /// Writes the Message Expiry Interval, which is the remaining time in seconds. The value is
+  /// rounded up, so a message that is forwarded immediately keeps its original interval.
+  /// [MQTT-3.3.2-6]
   private int writeExpiry(byte[] to, int at) {
     if (expiresAtMillis == 0) {
       return at;

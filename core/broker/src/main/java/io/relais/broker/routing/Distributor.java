@@ -25,14 +25,14 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Sends the current message of its loop to connected subscribers: directly if they are on the same
-/// loop, otherwise with a [HandOff].
+/// Sends the loop's current message to connected subscribers: directly if they are on the same
+/// loop, otherwise through a [HandOff].
 ///
-/// Loops post the batches of a turn under one lock, so all loops get batches in the same order. A
-/// turn with retained messages also flushes its lane under that lock, and the loop's own
-/// subscribers get these messages through its inbox. Every subscriber then sees retained messages
-/// in the order in which the store applies them, without waiting for the store. [EarlyRetained]
-/// handles races with messages that do wait for it.
+/// All loops post the batches of a turn under one shared lock, so all loops receive batches in the
+/// same order. A turn with retained messages also flushes its lane under that lock, and the loop's
+/// own subscribers get these messages through the loop's inbox. Every subscriber therefore sees
+/// retained messages in the order in which the store applies them, without waiting for the store.
+/// [EarlyRetained] handles races with messages that do wait for the store.
 ///
 /// Owner: the loop.
 public final class Distributor implements Loop.HandOffs {
@@ -50,10 +50,10 @@ public final class Distributor implements Loop.HandOffs {
   private final EarlyRetained earlyRetained = new EarlyRetained();
   private final ArrayList<Message> unpostedRetained = new ArrayList<>();
   private HandOff[] handOffs = {};
-  private Distributor first = this; // all loops use its lock and its early retained messages
+  private Distributor first = this; // its lock and its EarlyRetained are shared by all loops
   private long unpostedBytes;
   private long behind;
-  private long stamp; // tells messages apart
+  private long stamp; // identifies the message that is being merged
 
   public Distributor(Loop loop, Router router, PublishTracing tracing) {
     this.loop = loop;
@@ -91,7 +91,8 @@ public final class Distributor implements Loop.HandOffs {
     afterFlush = action;
   }
 
-  /// The same object for all loops. Any thread.
+  /// Returns the tracker of early retained messages, which all loops share. May be called from any
+  /// thread.
   public EarlyRetained earlyRetained() {
     return first.earlyRetained;
   }
@@ -101,7 +102,7 @@ public final class Distributor implements Loop.HandOffs {
     return delivery;
   }
 
-  /// Reads a PUBLISH that another loop has already checked.
+  /// Decodes a PUBLISH that another loop has already validated.
   public PublishView frame(byte[] array, int start, int end, boolean v5) {
     PacketDecoder.publishTrusted(
         v5 ? ProtocolVersion.MQTT_5 : ProtocolVersion.MQTT_3_1_1, array, start, end, handed);
@@ -114,7 +115,7 @@ public final class Distributor implements Loop.HandOffs {
     flush();
   }
 
-  /// Called at the end of a turn.
+  /// Sends the collected batches to the other loops and nodes. Called at the end of a turn.
   public void flush() {
     assert loop.inEventLoop();
     post();
@@ -134,7 +135,8 @@ public final class Distributor implements Loop.HandOffs {
       if (!unpostedRetained.isEmpty()) {
         unpostedRetained.forEach(first.earlyRetained::onPosted);
         unpostedRetained.clear();
-        loop.lane().flush(); // first, so that a subscriber cannot read an older value afterwards
+        // before posting, so that a subscriber cannot read an older value afterwards
+        loop.lane().flush();
       }
       for (HandOff handOff : handOffs) {
         if (handOff.post()) {
@@ -154,12 +156,14 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// Repeats the newer values of retained topics whose late messages this loop has just sent.
+  /// Resends the newer retained values of topics for which this loop has just sent late messages,
+  /// see [EarlyRetained].
   ///
-  /// @param batch in the order of the store
+  /// @param batch the retained messages, in the order in which the store applied them
   public void repeatNewerRetained(List<EarlyRetained.Applied> batch) {
     assert loop.inEventLoop();
-    synchronized (first.postingLock) { // so that no loop posts a newer value before the repeat
+    // so that no loop posts an even newer value before the repeat
+    synchronized (first.postingLock) {
       post();
       for (Message newer : first.earlyRetained.toRepeatAfter(batch)) {
         delivery.begin(newer, loop.nowMillis());
@@ -170,7 +174,8 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// The loop must not be in the middle of a delivery.
+  /// Delivers the messages that this loop has handed off to itself. Must not be called in the
+  /// middle of a delivery.
   @Override
   public void deliverOwn() {
     if (handOffs[loop.index()].hasMessages()) {
@@ -201,8 +206,8 @@ public final class Distributor implements Loop.HandOffs {
 
   /// Sends a message that was published on this node to its subscribers on all nodes.
   ///
-  /// @param stored persistent sessions get the message from their queues, and other nodes through
-  ///   the log
+  /// @param stored whether the message goes through the store. If so, persistent sessions get it
+  ///   from their queues, and other nodes get it through the log
   public void distribute(Route route, ChosenMembers chosen, boolean stored) {
     assert loop.inEventLoop();
     distributeHere(route, chosen, stored, true);
@@ -214,7 +219,7 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// @param once whether this node does what must happen only once in a cluster
+  /// @param once whether this node performs the actions that must happen only once per cluster
   private void distributeHere(Route route, ChosenMembers chosen, boolean stored, boolean once) {
     tap(route, once);
     TopicMeter[] meters = route.meters();
@@ -227,7 +232,8 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// Sends the current message before the store gets it. The caller must submit it at once.
+  /// Sends the current message to its subscribers before the store gets it. The caller must submit
+  /// the message to the store immediately afterwards.
   public void distributeEarly(Message message, Route route, ChosenMembers chosen) {
     distribute(route, chosen, true);
     if (message.retain()) {
@@ -244,17 +250,17 @@ public final class Distributor implements Loop.HandOffs {
     delivery.end();
   }
 
-  /// Sends a message of another node to the subscribers on this one.
+  /// Sends a message from another node to the subscribers on this node.
   ///
-  /// @param stored persistent sessions get such a message only from their queues
+  /// @param stored whether persistent sessions get the message only from their queues
   public void distributeFromNode(Route route, boolean stored) {
     delivery.follow(tracing.resume(delivery, route));
     tap(route, false);
     sendToLoops(route, stored);
   }
 
-  /// Sends the message to a member of a shared group on this node. If there is none any more,
-  /// another node gets the message for one of its members.
+  /// Sends the current message to a member of a shared group on this node. If the group has no
+  /// local members left, forwards the message to another node that has a member.
   public void distributeToMember(SubscriptionFilter filter, Route route) {
     SharedGroup group = router.group(filter);
     Subscription member =
@@ -284,7 +290,8 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// @param group the shared group of which one member gets the message; null: all subscribers
+  /// @param group the shared group in which one member gets the message, or null to send it to all
+  ///   subscribers
   private void send(RemoteSubscriber node, @Nullable SubscriptionFilter group) {
     if (node.add(loop, behind, delivery, group)) {
       sentTo.add(node);
@@ -324,22 +331,22 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// If not, a message for this loop's subscribers queues behind the earlier ones in its inbox.
-  /// Emptying the inbox first would cost more, because the acknowledgements of this turn have not
-  /// freed the subscribers' windows yet.
+  /// Whether the current message may be delivered to this loop's subscribers immediately. If not,
+  /// it queues behind the earlier messages in the loop's inbox. Emptying the inbox first would cost
+  /// more, because the acknowledgements of this turn have not freed the subscribers' windows yet.
   private boolean mayDeliverDirectly() {
     return !handOffs[loop.index()].hasMessages() && !loop.inbox().hasEarlierMessages();
   }
 
   // ---- shared groups
 
-  /// Chooses a member of each shared group. Groups with a queue choose later.
+  /// Chooses a member of each shared group. For groups with a queue, the member is chosen later.
   public ChosenMembers choose(Route route) {
     if (route.groups().length == 0 && route.remoteGroups().length == 0) {
       return ChosenMembers.NOBODY;
     }
-    // Rely only on the route for which groups have a queue. A second lookup could give a different
-    // result, and a group would get the message twice or not at all.
+    // Only the route may decide which groups have a queue. A second lookup could give a different
+    // result, and a group would then get the message twice or not at all.
     return choose(route, route.queued());
   }
 
@@ -379,7 +386,8 @@ public final class Distributor implements Loop.HandOffs {
     return new ChosenMembers(here, elsewhere, queued);
   }
 
-  /// @return null if the group has no members left. This counts as a drop
+  /// @return the chosen member, or null if the group has no members left, which is counted as a
+  ///   drop
   private @Nullable Subscription choose(SharedGroup group) {
     Subscription member = group.choose(delivery.publisher(), delivery.topic());
     if (member == null) {
@@ -400,25 +408,25 @@ public final class Distributor implements Loop.HandOffs {
     PublishTracing.noMember(delivery.trace(), group);
   }
 
-  // ---- messages of the broker, and messages that are sent again
+  // ---- messages from the broker itself, and redelivered messages
 
-  /// Publishes a message of the broker that is not stored, such as an event.
+  /// Publishes a message that the broker has generated and does not store, such as an event.
   public void publish(Message message) {
     Route route = begin(message, false, true);
     distribute(route, choose(route), false);
     delivery.end();
   }
 
-  /// Publishes a message of the broker after it was stored.
+  /// Publishes a message that the broker has generated, after the message has been stored.
   public void publishStored(Message message, ChosenMembers chosen) {
     distribute(begin(message, true, true), chosen, true);
     delivery.end();
   }
 
-  /// Publishes a will or a delayed message. In a cluster, all nodes do that.
+  /// Publishes a will or a delayed message. In a cluster, every node calls this method.
   ///
-  /// @param queued shared groups that already have it in their queue
-  /// @param once whether this node does what must happen only once
+  /// @param queued the shared groups that already have the message in their queue
+  /// @param once whether this node performs the actions that must happen only once per cluster
   public void publishFromState(Message message, List<SubscriptionFilter> queued, boolean once) {
     Route route = begin(message, true, once);
     ChosenMembers chosen = once ? choose(route, queued) : ChosenMembers.NOBODY;
@@ -430,7 +438,7 @@ public final class Distributor implements Loop.HandOffs {
   /// Publishes a message that another node has stored.
   ///
   /// @param chosen the shared groups for which the publishing node has chosen this node
-  /// @param unknown whether the publishing node was unaware of a group, in which case a local
+  /// @param unknown tests whether the publishing node was unaware of a group, in which case a local
   ///   member gets the message
   public void publishFromNode(
       Message stored, List<SubscriptionFilter> chosen, Predicate<SubscriptionFilter> unknown) {
@@ -459,9 +467,9 @@ public final class Distributor implements Loop.HandOffs {
         .allMatch(members -> loop.node().compareTo(members.node().name()) < 0);
   }
 
-  /// Makes a message the loop's current one.
+  /// Makes a message the loop's current message, and returns its route.
   ///
-  /// @param once whether this node does what must happen only once in a cluster
+  /// @param once whether this node performs the actions that must happen only once per cluster
   private Route begin(Message message, boolean stored, boolean once) {
     assert loop.inEventLoop();
     loop.updateTime();
@@ -473,7 +481,7 @@ public final class Distributor implements Loop.HandOffs {
   }
 
   /// Sends messages to other members of a shared group, because the chosen member did not get them.
-  /// If the group has a queue, they go there.
+  /// If the group has a queue, the QoS 1 and 2 messages go into that queue.
   public void passOn(List<Message> messages, SubscriptionFilter filter) {
     assert loop.inEventLoop();
     if (!router.hasQueue(filter)) {
@@ -496,7 +504,8 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// Sends a stored message to groups whose queue ended before the store received it.
+  /// Sends a stored message directly to the groups whose queue was removed before the store
+  /// received the message.
   public void chooseWhereQueueEnded(
       Message message, ChosenMembers chosen, Outcome.Appended stored) {
     for (int i = 0; i < chosen.queued().size(); i++) {
@@ -519,8 +528,8 @@ public final class Distributor implements Loop.HandOffs {
 
   // ---- this loop
 
-  /// Sends the message to the subscribers of this loop, once to each session. This must not end a
-  /// session, because it would change the lists.
+  /// Sends the current message to the subscribers of this loop, once per session. Delivery must not
+  /// end a session, because that would modify the subscription lists during iteration.
   void deliver(Route route, boolean stored) {
     assert loop.inEventLoop();
     SubscriptionList[] lists = route.receivers(stored)[loop.index()];
@@ -543,8 +552,9 @@ public final class Distributor implements Loop.HandOffs {
     }
   }
 
-  /// If several subscriptions of a session match, it gets one message with the highest QoS and all
-  /// identifiers. [MQTT-3.3.4-2] [MQTT-3.3.4-4]
+  /// Delivers to overlapping subscriptions. If several subscriptions of a session match, the
+  /// session gets one message with the highest QoS and all subscription identifiers. [MQTT-3.3.4-2]
+  /// [MQTT-3.3.4-4]
   private void deliverMerged(SubscriptionList[] lists) {
     stamp++;
     for (SubscriptionList list : lists) {
@@ -559,7 +569,7 @@ public final class Distributor implements Loop.HandOffs {
       for (int i = 0; i < touched.size(); i++) {
         touched.get(i).offerMerged(delivery);
       }
-    } finally { // they must not get the next message
+    } finally { // these subscribers must not get the next message
       touched.clear();
     }
   }
@@ -618,6 +628,7 @@ public final class Distributor implements Loop.HandOffs {
     return "'" + subscription.stored.filter().text() + "'";
   }
 
+  /// Whether the No Local option excludes the current message, because the subscriber published it.
   /// [MQTT-3.8.3-3]
   private boolean isEcho(Subscription subscription) {
     return subscription.noLocal && subscription.session().clientId().equals(delivery.publisher());

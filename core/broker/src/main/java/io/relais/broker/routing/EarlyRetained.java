@@ -11,8 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Keeps subscribers from ending up with an outdated retained value on a single node.
 ///
 /// A client's QoS 0 or 1 message is *early*: subscribers get it before the store applies it. Wills,
-/// QoS 2 messages and others are *late*: subscribers get them afterwards. So a late message can
-/// arrive after an early one that replaces it in the store. The early message is then repeated.
+/// QoS 2 messages and other messages are *late*: subscribers get them after the store has applied
+/// them. A late message can therefore reach a subscriber after an early message that replaces it in
+/// the store. In that case, the early message is sent again.
 ///
 /// Owner: any thread. Limits: one entry for each retained message that is in flight to the store.
 public final class EarlyRetained {
@@ -21,20 +22,21 @@ public final class EarlyRetained {
 
   private final Map<String, Message> latestByTopic = new ConcurrentHashMap<>();
 
-  /// Called under the posting lock, before the store gets the message.
+  /// Records an early message. Called under the posting lock, before the store gets the message.
   void onPosted(Message early) {
     latestByTopic.put(early.topic(), early);
   }
 
-  /// Call this after all late messages that were stored before `early` have been posted.
+  /// Removes the record of an early message. Call this after all late messages that were stored
+  /// before `early` have been posted.
   public void forget(Message early) {
     latestByTopic.remove(early.topic(), early);
   }
 
   /// Called under the posting lock, after the late messages of a batch have been posted.
   ///
-  /// @param batch in the order of the store
-  /// @return the early messages that must be repeated
+  /// @param batch the retained messages, in the order in which the store applied them
+  /// @return the early messages that must be sent again
   Collection<Message> toRepeatAfter(List<Applied> batch) {
     Map<String, Message> repeats = new LinkedHashMap<>();
     for (Applied applied : batch) {

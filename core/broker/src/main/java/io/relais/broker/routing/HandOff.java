@@ -10,21 +10,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends messages from one loop to another. It collects the messages of a turn in a batch and sends
-/// them with one task. Small messages are copied as bytes, large ones are objects that the loops
-/// share.
+/// Sends messages from one loop to another. The messages of a turn are collected in a batch and
+/// sent with a single task. Small messages are copied into the batch as bytes. Large messages are
+/// passed as objects that the loops share.
 ///
-/// Owner: the source loop collects a batch, the target loop delivers it. Limits: if too many bytes
-/// are in flight between all loops, they stop reading from their publishers. One spare batch, which
-/// counts in the node's budget for spare arrays.
+/// Owner: the source loop collects a batch, and the target loop delivers it. Limits: if too many
+/// bytes are in flight between all loops, the loops stop reading from their publishers. At most one
+/// spare batch is kept for reuse, and it is charged to the node's budget for spare arrays.
 final class HandOff {
   private static final Logger LOG = LoggerFactory.getLogger(HandOff.class);
   private static final int COPIED_MAX = 4096;
 
-  /// The limit if several loops get the message, because each of them would keep its own copy.
+  /// The largest packet that is copied if several loops get the message. The limit is lower because
+  /// each loop would keep its own copy.
   private static final int COPIED_FOR_SEVERAL_MAX = 512;
 
-  private static final int SLOT_BYTES = 32; // in the arrays of a batch
+  private static final int SLOT_BYTES = 32; // per message, in the arrays of a batch
 
   /// A message that is being traced.
   private record Followed(Message message, MessageTrace trace) {}
@@ -35,9 +36,9 @@ final class HandOff {
     int used;
     int count;
     long charged;
-    @Nullable Object[] what; // a Message, Followed, or null if copied as bytes
+    @Nullable Object[] what; // a Message, a TracedMessage, or null if copied as bytes
     Route[] routes;
-    @Nullable Subscription[] members; // chosen by a shared group
+    @Nullable Subscription[] members; // the chosen member of a shared group, or null
     @Nullable String[] publishers;
     int[] ends;
     byte[] flags;
@@ -77,7 +78,7 @@ final class HandOff {
       for (int i = 0; i < count; i++) {
         try {
           deliver(i, start);
-        } catch (RuntimeException e) { // must not hold up the messages behind it
+        } catch (RuntimeException e) { // an error must not hold up later messages
           LOG.error("A message is lost because of an internal error", e);
         }
         if (what[i] == null) {
@@ -93,7 +94,7 @@ final class HandOff {
       if (from == to.loop()) {
         undelivered--;
       }
-      // Only this loop stores a spare batch.
+      // Check-then-set is safe, because only the target loop stores a spare batch.
       if (spare.get() == null && to.loop().budgets().spareArrays().tryCharge(heapBytes())) {
         spare.set(this);
       }
@@ -102,7 +103,7 @@ final class HandOff {
       }
     }
 
-    /// @param start where the message begins if it was copied as bytes
+    /// @param start the message's offset in `bytes`, if it was copied as bytes
     private void deliver(int i, int start) {
       Delivery delivery = to.delivery();
       Object item = what[i];
@@ -126,33 +127,35 @@ final class HandOff {
     }
   }
 
-  private static final byte STORED = 1; // persistent sessions get it from their queues
+  private static final byte STORED = 1; // persistent sessions get the message from their queues
   private static final byte V5 = 2;
 
   private final Loop from;
   private final Distributor to;
   private final AtomicReference<@Nullable Batch> spare = new AtomicReference<>();
   private @Nullable Batch gathering;
-  private int lastCount; // a new batch starts with the size of the last one
+  private int lastCount; // sizes of the last batch, used to size a new batch
   private int lastBytes;
-  private int undelivered; // batches; only counted if source and target are the same loop
+  private int undelivered; // number of batches; counted only if source and target are the same loop
 
   HandOff(Loop from, Distributor to) {
     this.from = from;
     this.to = to;
   }
 
-  /// For the hand-off of a loop to itself: whether a direct delivery would overtake messages.
+  /// Whether a loop's hand-off to itself has undelivered messages, which a direct delivery would
+  /// overtake.
   boolean hasMessages() {
     return undelivered > 0;
   }
 
-  /// Called on the source loop.
+  /// Adds a message to the current batch. Called on the source loop.
   ///
-  /// @param stored persistent sessions get the message from their queues
-  /// @param member the chosen member of a shared group; null: all subscribers on the target loop
+  /// @param stored whether persistent sessions get the message from their queues
+  /// @param member the chosen member of a shared group, or null for all subscribers on the target
+  ///   loop
   /// @param isForSeveral whether other loops get the message too
-  /// @return the bytes that the message adds
+  /// @return the number of bytes that the message adds to the batch
   int add(
       Delivery delivery,
       Route route,
@@ -215,9 +218,9 @@ final class HandOff {
     var unused = takeSpare();
   }
 
-  /// Puts the batch into the inbox of the target loop.
+  /// Puts the current batch into the inbox of the target loop.
   ///
-  /// @return whether there was one. The caller must then [#wake] that loop
+  /// @return whether there was a batch. If so, the caller must [#wake] the target loop
   boolean post() {
     Batch batch = gathering;
     if (batch == null) {

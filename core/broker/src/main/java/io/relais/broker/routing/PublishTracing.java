@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Describes in words what happens to a message, for operators. Only a few messages are traced. The
-/// others cost nothing here.
+/// Records readable descriptions of what happens to a message, for operators. Only a few messages
+/// are traced. Untraced messages cost nothing here.
 ///
 /// Owner: the loop.
 public final class PublishTracing {
@@ -32,7 +32,7 @@ public final class PublishTracing {
   private final MessageTraces traces;
   private final Predicate<String> isConnected;
 
-  /// @param isConnected whether the client with an ID is connected to any node
+  /// @param isConnected tests whether the client with a given ID is connected to any node
   public PublishTracing(Loop loop, MessageTraces traces, Predicate<String> isConnected) {
     this.loop = loop;
     this.traces = traces;
@@ -68,10 +68,10 @@ public final class PublishTracing {
     return trace;
   }
 
-  /// Starts a trace for a message of the broker. `$SYS` values and events are traced only if
-  /// somebody watches their topics.
+  /// Starts a trace for a message that the broker has generated. `$SYS` values and events are
+  /// traced only if somebody watches their topics.
   ///
-  /// @param stored whether it is already in queues
+  /// @param stored whether the message is already in the sessions' queues
   /// @return null if this message is not traced
   @Nullable MessageTrace beginOwn(Delivery message, Route route, boolean stored) {
     boolean isTraceable = route.refusal() == null || route.watches().length > 0;
@@ -86,9 +86,9 @@ public final class PublishTracing {
     return trace;
   }
 
-  /// Continues the trace of a message of another node.
+  /// Continues the trace of a message that came from another node.
   ///
-  /// @return null if nobody watches its topic
+  /// @return null if nobody watches the message's topic
   @Nullable MessageTrace resume(Delivery message, Route route) {
     return route.watches().length == 0 ? null : traces.resume(publish(message, 0), route.watches());
   }
@@ -133,7 +133,7 @@ public final class PublishTracing {
 
   /// Records a message that exceeds a size limit.
   ///
-  /// @param route null if the topic is unknown
+  /// @param route the message's route, or null if the topic is unknown
   public void tooLarge(
       SessionStatus session, TracedPublish publish, @Nullable Route route, String reason) {
     Watch[] watches = route == null ? new Watch[0] : route.watches();
@@ -144,7 +144,7 @@ public final class PublishTracing {
     }
   }
 
-  /// The reason for the decision.
+  /// Explains the authorization decision for a published message.
   public static String why(SessionStatus session, Delivery message) {
     Client client = session.client();
     Rules rules = session.rules();
@@ -158,7 +158,7 @@ public final class PublishTracing {
         : decided(rules, decision, client);
   }
 
-  /// Names the rule that decided.
+  /// Describes the access rule that made a decision.
   public static String decided(Rules rules, Rules.Decision decision, Client client) {
     List<Rule> all = rules.rules();
     if (decision.index() < 0 && !decision.allowed()) {
@@ -189,8 +189,8 @@ public final class PublishTracing {
 
   /// Records the outcome for a subscriber.
   ///
-  /// @param filters the matching subscriptions; null: only count the outcome
-  /// @param dropReason the reason if the message was dropped
+  /// @param filters the matching subscriptions, or null to count the outcome without describing it
+  /// @param dropReason the reason, if the message was dropped
   static void delivered(
       MessageTrace trace,
       String clientId,
@@ -206,7 +206,8 @@ public final class PublishTracing {
     if (filters == null) {
       return;
     }
-    // A quiet broker traces every message, so this avoids the slow `formatted`.
+    // Concatenation instead of the slow `formatted`, because a broker with little traffic traces
+    // every message.
     String receiver = "'" + clientId + "', subscription " + filters;
     String detail =
         switch (outcome) {

@@ -8,15 +8,16 @@ import org.jspecify.annotations.Nullable;
 
 /// A shared group with members on other nodes. Immutable.
 ///
-/// @param elsewhere sorted by the names of the nodes
-/// @param tree has the members on this node
+/// @param elsewhere the member counts of the other nodes, sorted by node name
+/// @param tree the subscription tree, which contains the members on this node
 record RemoteGroup(
     SubscriptionFilter filter, List<RemoteMembers> elsewhere, SubscriptionTree tree) {
   /// Chooses the node whose member gets a message. A node with more members is chosen more often.
-  /// All nodes count the members in the same order, so a hash leads to the same member everywhere.
+  /// All nodes number the members in the same order, so a hash selects the same member on every
+  /// node.
   ///
   /// @param localNode the name of this node
-  /// @return null: this node
+  /// @return the chosen node, or null for this node
   @Nullable RemoteSubscriber choose(String localNode, @Nullable String publisher, String topic) {
     SharedGroup group = tree.group(filter);
     int localMembers = group == null ? 0 : group.size();

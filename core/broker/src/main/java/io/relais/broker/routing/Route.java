@@ -14,25 +14,27 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The subscribers of a topic. It is valid until one of the two subscription trees changes.
+/// The subscribers of a topic. A route is valid until one of the two subscription trees changes.
 /// Immutable.
 ///
-/// @param topicBytes the topic in UTF-8, to compare it with the next PUBLISH
-/// @param byLoop for each loop the matching subscriptions, or null
-/// @param transientByLoop the same without persistent sessions
-/// @param groups matching shared groups with connected members
-/// @param queued the groups with members here or on other nodes that have a queue for QoS 1 and 2
-/// @param taps parts of the broker that listen to this topic
-/// @param meters counters for this topic; null: none
-/// @param watches traces of messages on this topic
-/// @param nodes other nodes of the cluster with subscribers
-/// @param remoteGroups matching shared groups with members on other nodes
-/// @param durableQosMax the highest QoS of the matching durable subscriptions; -1: none
-/// @param recorded whether a stream of the store matches
-/// @param copier the feature that copies its messages; null: none
-/// @param delayed the parsed topic if it starts with `$delayed/`; otherwise null
-/// @param refusal why clients may not publish to this topic; null: they may
-/// @param ackLevel the level of the rule for this topic; null: the listener's level applies
+/// @param topicBytes the topic in UTF-8, for comparison with the next PUBLISH
+/// @param byLoop the matching subscriptions, indexed by loop. A loop without any has null
+/// @param transientByLoop like `byLoop`, but without persistent sessions
+/// @param groups the matching shared groups with connected members
+/// @param queued the matching groups, with members on any node, that have a queue for QoS 1 and 2
+/// @param taps the parts of the broker that listen to this topic
+/// @param meters the counters for this topic, or null if there are none
+/// @param watches the watches that trace messages on this topic
+/// @param nodes the other cluster nodes that have subscribers
+/// @param remoteGroups the matching shared groups with members on other nodes
+/// @param durableQosMax the highest QoS of the matching durable subscriptions, or -1 if there are
+///   none
+/// @param recorded whether a stream in the store matches
+/// @param copier the feature that copies the topic's messages, or null if there is none
+/// @param delayed the parsed topic if it starts with `$delayed/`, otherwise null
+/// @param refusal why clients may not publish to this topic, or null if they may
+/// @param ackLevel the acknowledgement level that a rule sets for this topic, or null if the
+///   listener's level applies
 /// @param isPortable whether the topic has no control characters
 public record Route(
     String topic,
@@ -63,25 +65,29 @@ public record Route(
     return Arrays.equals(topicBytes, 0, topicBytes.length, array, start, end);
   }
 
-  /// For each loop the subscriptions that must get the message there, or null.
+  /// Returns the subscriptions that must get a message, indexed by loop. A loop without any has
+  /// null.
   ///
-  /// @param stored persistent sessions get the message from their queues, so they are left out
+  /// @param stored whether persistent sessions get the message from their queues, in which case
+  ///   they are omitted
   SubscriptionList[] @Nullable [] receivers(boolean stored) {
     return stored ? transientByLoop : byLoop;
   }
 
-  /// Whether it includes connected persistent sessions, apart from shared groups.
+  /// Whether the route includes connected persistent sessions, not counting members of shared
+  /// groups.
   public boolean hasPersistents() {
     return byLoop != transientByLoop;
   }
 
-  /// Whether the store keeps a message of this QoS, even if it is not retained, before it is
-  /// acknowledged.
+  /// Whether a message with this QoS must be stored before it is acknowledged, even if it is not
+  /// retained.
   public boolean isDurable(int qos) {
     return qos > 0 && (durableQosMax > 0 || recorded);
   }
 
-  /// The arrival timestamp for streams, or 0 if no stream matches, which avoids reading the clock.
+  /// Returns the current time as the arrival timestamp for streams. If no stream matches, returns 0
+  /// without reading the clock.
   public long arrivalMillis() {
     return recorded ? System.currentTimeMillis() : 0;
   }

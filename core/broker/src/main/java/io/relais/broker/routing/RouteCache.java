@@ -2,23 +2,23 @@ package io.relais.broker.routing;
 
 import org.jspecify.annotations.Nullable;
 
-/// The routes of recent topics. For a known topic, the broker need not check its UTF-8, create a
-/// string or search the trees.
+/// Caches the routes of recently used topics. For a cached topic, the broker need not validate its
+/// UTF-8, create a string or search the trees.
 ///
-/// The cache stores a topic only when it is used a second time, and no other topic has used its
-/// slot in between. With 100,000 random topics, almost none is stored, so the heap does not fill
-/// with routes that nobody needs again.
+/// A topic is cached only when it is used a second time, and no other topic has mapped to its slot
+/// in between. With 100,000 random topics, almost nothing is cached, so the heap does not fill with
+/// routes that are never needed again.
 ///
-/// Owner: the loop. Limits: [#SLOTS] topics of up to [#TOPIC_BYTES_MAX] bytes. A new one replaces
-/// another in the same slot.
+/// Owner: the loop. Limits: [#SLOTS] topics of up to [#TOPIC_BYTES_MAX] bytes. A new topic replaces
+/// the topic that was cached in the same slot.
 public final class RouteCache {
   private static final int SLOTS = 1 << 13;
-  private static final int TOPIC_BYTES_MAX = 1024; // longer ones are not remembered
+  private static final int TOPIC_BYTES_MAX = 1024; // longer topics are not cached
 
   private final Router router;
   private final @Nullable Route[] slots = new Route[SLOTS];
-  private final int[] hashes = new int[SLOTS]; // so that a miss reads no route from memory
-  private final int[] seen = new int[SLOTS]; // hash of the topic that last asked for a slot
+  private final int[] hashes = new int[SLOTS]; // so that a miss need not load a route from memory
+  private final int[] seen = new int[SLOTS]; // per slot, the hash of the last topic that missed
 
   RouteCache(Router router) {
     this.router = router;
@@ -39,7 +39,9 @@ public final class RouteCache {
     return route;
   }
 
-  /// @param bytes the topic in UTF-8. The cache keeps the array
+  /// Returns the route of a topic, and computes it on a cache miss.
+  ///
+  /// @param bytes the topic in UTF-8. The cache may keep this array
   public Route of(String topic, byte[] bytes) {
     Route known = find(bytes, 0, bytes.length);
     if (known != null) {

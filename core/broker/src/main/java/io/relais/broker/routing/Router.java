@@ -24,9 +24,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the subscribers of a topic. It reads both subscription trees without a lock.
+/// Finds the subscribers of a topic, by reading both subscription trees without a lock.
 ///
-/// Owner: none, immutable. Any loop.
+/// Owner: none, immutable. May be called from any loop.
 public final class Router {
   private static final List<MessageCopier> COPIERS =
       ServiceLoader.load(MessageCopier.class, Router.class.getClassLoader()).stream()
@@ -56,14 +56,14 @@ public final class Router {
     return route.version() == connected.version() && route.durableVersion() == durable.version();
   }
 
-  /// How often the store may write the payload of a message: once for all queues and the retained
-  /// message, and once for each stream.
+  /// Returns how many times the store may write the payload of a message: once for all queues and
+  /// the retained message together, plus once for each stream.
   public int storedCopies(Route route, boolean retain) {
     String topic = route.delayed() == null ? route.topic() : route.delayed().topic();
     return durable.countStreams(topic) + (retain || durable.qosMax(topic) > 0 ? 1 : 0);
   }
 
-  /// The connected members of a shared group; null if there are none.
+  /// Returns the connected members of a shared group, or null if there are none.
   @Nullable SharedGroup group(SubscriptionFilter shared) {
     return connected.group(shared);
   }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// The connected members of a shared subscription. Each message goes to one member, chosen by the
 /// publisher's loop, or by the `Dispatcher` if the group has a queue.
 ///
-/// Owner: the lock of [SubscriptionTree], for changes. Any loop may choose a member. The first one
-/// to do so after a change copies the members.
+/// Owner: changes require the lock of [SubscriptionTree]. Any loop may choose a member. After a
+/// change, the first loop to choose a member makes a new copy of the member list.
 public final class SharedGroup {
   private static final Subscription[] NONE = {};
 
@@ -22,7 +22,7 @@ public final class SharedGroup {
   private final SharedPolicy policy;
   private final AtomicInteger turn = new AtomicInteger();
   private final List<Subscription> joined = new ArrayList<>(); // guarded by this
-  private volatile Subscription @Nullable [] members = NONE; // null: `joined` has changed
+  private volatile Subscription @Nullable [] members = NONE; // null after `joined` has changed
   private volatile int size;
   private volatile @Nullable Subscription favourite;
 
@@ -40,7 +40,7 @@ public final class SharedGroup {
     return count;
   }
 
-  /// Do not change the array.
+  /// Returns the current members. The caller must not modify the array.
   public Subscription[] members() {
     Subscription[] candidates = members;
     return candidates == null ? copyMembers() : candidates;
@@ -96,10 +96,10 @@ public final class SharedGroup {
   }
 
   /// Chooses a member that has room for a message. If the message determines the member, only that
-  /// one is considered.
+  /// member is considered.
   ///
-  /// @param candidates some or all of the members
-  /// @return null if there is none
+  /// @param candidates the members to choose from, which may be a subset of the group
+  /// @return the chosen member, or null if no candidate has room
   public @Nullable Subscription choose(
       Subscription[] candidates,
       @Nullable String publisher,
@@ -154,14 +154,15 @@ public final class SharedGroup {
     };
   }
 
-  /// The work of a member, including entries that a dispatcher has just sent.
+  /// Returns a member's load, including entries that a dispatcher has just sent to it.
   private static int load(Subscription member) {
     return member.subscriber.load() + member.inTransit;
   }
 
-  /// Chooses one of all members in a cluster.
+  /// Chooses among all members in a cluster, and returns the index of the chosen member.
   ///
-  /// @param turn selects the member, unless the policy sends related messages to the same member
+  /// @param turn a counter that selects the member, unless the policy sends related messages to the
+  ///   same member
   /// @param count the number of members
   public static int choose(
       SharedPolicy policy, @Nullable String publisher, String topic, long turn, int count) {

@@ -15,13 +15,15 @@ public final class Subscription {
   public final boolean retainAsPublished;
   public final int[] ids;
 
-  /// Whether the SUBACK was sent. A named queue sends nothing before that.
+  /// Whether the SUBACK has been sent. A named queue delivers nothing to this subscription until
+  /// then.
   public volatile boolean isAnswered;
 
-  /// Whether it is in its [SharedGroup].
+  /// Whether this subscription is currently a member of its [SharedGroup].
   public boolean hasJoined;
 
-  /// Its position in its [SubscriptionList] or [SharedGroup], whose owner sets it.
+  /// This subscription's index in its [SubscriptionList] or [SharedGroup]. Set by the owner of that
+  /// list or group.
   int index;
 
   /// The number of entries in flight from a `Dispatcher`, not yet counted in the session's load.

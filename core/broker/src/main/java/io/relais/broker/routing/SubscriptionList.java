@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /// The subscribers of a filter on one loop.
 ///
-/// Owner: the loop. Routes of other loops contain the list, but those loops never read it.
+/// Owner: the loop. Routes on other loops refer to this list, but those loops never read it.
 public final class SubscriptionList {
   private static final Subscription[] NONE = {};
 
@@ -27,7 +27,8 @@ public final class SubscriptionList {
     members[size++] = subscriber;
   }
 
-  /// Moves the last one to the free position, because the order does not matter.
+  /// Removes a subscription by moving the last element into its slot, because the order does not
+  /// matter.
   public void remove(Subscription subscriber) {
     Subscription last = members[--size];
     members[subscriber.index] = last;
@@ -38,7 +39,7 @@ public final class SubscriptionList {
     }
   }
 
-  @SuppressWarnings("NullAway") // slots beyond the size hold nothing
+  @SuppressWarnings("NullAway") // slots beyond `size` are null
   private void clearLast() {
     members[size] = null;
   }

@@ -12,14 +12,14 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The subscriptions of all connected sessions. For each filter, the tree has one list for each
-/// loop with subscribers, the shared groups, the taps, and the other nodes with subscribers. Each
-/// loop changes its own lists, without changing the tree. So 10,000 subscribers of a filter need
-/// only one entry for each loop, and routes stay valid when subscribers come and go. Persistent
-/// sessions have separate lists, because messages that go into their queues need not be sent to
-/// their loops.
+/// The subscriptions of all connected sessions. For each filter, the tree holds one list for each
+/// loop that has subscribers, plus the shared groups, the taps, and the other nodes that have
+/// subscribers. Each loop changes its own lists without changing the tree. So 10,000 subscribers of
+/// a filter need only one tree entry per loop, and routes stay valid when subscribers come and go.
+/// Persistent sessions have separate lists, because messages that go into their queues need not be
+/// sent to their loops.
 ///
-/// Owner: changes need the lock of this object. Any thread reads it without a lock.
+/// Owner: changes require the lock of this object. Any thread may read the tree without a lock.
 public final class SubscriptionTree {
   static final Tap[] NO_TAPS = {};
   private static final TopicMeter[] NO_METERS = {};
@@ -29,7 +29,7 @@ public final class SubscriptionTree {
 
   /// Observes which filters have subscribers on this node. Called with the tree's lock held.
   public interface Follower {
-    /// @param filters with subscribers, apart from shared groups
+    /// @param filters the filters that have subscribers, not counting shared groups
     void onAll(List<String> filters, List<SharedGroup> groups);
 
     void onChange(String filter, boolean hasSubscribers);
@@ -37,10 +37,11 @@ public final class SubscriptionTree {
     void onMembers(SharedGroup group);
   }
 
-  /// Everything that belongs to a filter. Immutable: a change replaces it.
+  /// Everything that is registered for one filter. Immutable: a change replaces the leaf.
   ///
-  /// @param transients for each loop the subscribers with transient sessions, or null
-  /// @param persistents the same for persistent sessions
+  /// @param transients the subscribers with transient sessions, indexed by loop. A loop without any
+  ///   has null
+  /// @param persistents like `transients`, but for persistent sessions
   public record Leaf(
       @Nullable SubscriptionList[] transients,
       @Nullable SubscriptionList[] persistents,
@@ -82,7 +83,7 @@ public final class SubscriptionTree {
           : new Leaf(changed, persistents, groups, taps, meters, nodes, remoteMembers);
     }
 
-    /// Whether there are subscribers, apart from shared groups.
+    /// Whether the filter has subscribers, not counting shared groups.
     public boolean isSubscribed() {
       return hasAny(transients) || hasAny(persistents);
     }
@@ -96,7 +97,7 @@ public final class SubscriptionTree {
       return false;
     }
 
-    /// Whether anybody on this node wants all messages from other nodes.
+    /// Whether a subscriber or tap on this node needs all matching messages from other nodes.
     private boolean wantsMessages() {
       for (Tap tap : taps) {
         if (!tap.isOncePerCluster()) {
@@ -136,7 +137,7 @@ public final class SubscriptionTree {
     return tree.version();
   }
 
-  /// Any thread. The same is true for [#remove(String, Tap)].
+  /// Adds a tap. This method and [#remove(String, Tap)] may be called from any thread.
   public synchronized void add(String filter, Tap tap) {
     Leaf existing = tree.get(filter);
     Leaf leaf = existing == null ? empty : existing;
@@ -164,7 +165,7 @@ public final class SubscriptionTree {
     }
   }
 
-  /// Any thread. The same is true for [#remove(TopicMeter)].
+  /// Adds a meter. This method and [#remove(TopicMeter)] may be called from any thread.
   public synchronized void add(TopicMeter meter) {
     Leaf existing = tree.get(meter.filter());
     Leaf leaf = existing == null ? empty : existing;
@@ -184,9 +185,9 @@ public final class SubscriptionTree {
     }
   }
 
-  /// Returns the list of a loop for a filter, and creates it if necessary. Called on that loop.
+  /// Returns a loop's list for a filter, and creates the list if necessary. Called on that loop.
   ///
-  /// @param persistent whether it is the list for persistent sessions
+  /// @param persistent whether to return the list for persistent sessions
   public synchronized SubscriptionList attach(String filter, int loop, boolean persistent) {
     Leaf existing = tree.get(filter);
     Leaf leaf = existing == null ? empty : existing;
@@ -198,7 +199,7 @@ public final class SubscriptionTree {
     return list;
   }
 
-  /// Removes an empty list. Called on its loop.
+  /// Removes an empty list. Called on the loop that owns the list.
   public synchronized void detach(String filter, int loop, boolean persistent) {
     Leaf leaf = tree.get(filter);
     if (leaf != null) {
@@ -247,7 +248,8 @@ public final class SubscriptionTree {
     }
   }
 
-  /// The connected members of a shared group; null if there are none. Any thread.
+  /// Returns the connected members of a shared group, or null if there are none. May be called from
+  /// any thread.
   public @Nullable SharedGroup group(SubscriptionFilter shared) {
     Leaf leaf = tree.get(shared.filter());
     if (leaf != null) {
@@ -260,7 +262,7 @@ public final class SubscriptionTree {
     return null;
   }
 
-  /// The members of a shared group on other nodes. Any thread.
+  /// Returns the members of a shared group on other nodes. May be called from any thread.
   public List<RemoteMembers> elsewhere(SubscriptionFilter shared) {
     Leaf leaf = tree.get(shared.filter());
     return leaf == null || leaf.remoteMembers.length == 0
@@ -304,7 +306,7 @@ public final class SubscriptionTree {
     followers.remove(follower);
   }
 
-  /// A node has subscribers for a filter.
+  /// Records that another node has subscribers for a filter.
   public synchronized void add(String filter, RemoteSubscriber node) {
     Leaf existing = tree.get(filter);
     Leaf leaf = existing == null ? empty : existing;
@@ -341,7 +343,7 @@ public final class SubscriptionTree {
     put(filter, leaf.with(all.toArray(RemoteMembers[]::new)));
   }
 
-  /// Forgets the filters of a node.
+  /// Removes all filters that another node has registered.
   public void removeFilters(RemoteSubscriber node) {
     List<String> filters = new ArrayList<>();
     tree.forEach(
@@ -353,7 +355,7 @@ public final class SubscriptionTree {
     filters.forEach(filter -> remove(filter, node));
   }
 
-  /// Forgets the members of shared groups on a node.
+  /// Removes another node's members from all shared groups.
   public void removeMembers(RemoteSubscriber node) {
     List<RemoteMembers> members = new ArrayList<>();
     tree.forEach(
@@ -384,7 +386,7 @@ public final class SubscriptionTree {
     return metersInAll > 0;
   }
 
-  /// Visits all filters, in no particular order. Any thread.
+  /// Visits all filters, in no particular order. May be called from any thread.
   public void forEach(java.util.function.BiConsumer<String, Leaf> visitor) {
     tree.forEach(visitor);
   }

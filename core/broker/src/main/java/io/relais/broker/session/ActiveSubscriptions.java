@@ -62,7 +62,7 @@ final class ActiveSubscriptions {
     return byFilter.containsKey(filter);
   }
 
-  /// In creation order.
+  /// Returns all subscriptions, in creation order.
   List<StoredSubscription> all() {
     assert loop.inEventLoop();
     return byFilter.values().stream().map(subscription -> subscription.stored).toList();
@@ -150,7 +150,7 @@ final class ActiveSubscriptions {
     onPlaced.run();
   }
 
-  /// Lets a queue or a stream send its messages, now that the client has its SUBACK or CONNACK.
+  /// Starts delivery from a named queue or a stream, now that the client has its SUBACK or CONNACK.
   void begin(StoredSubscription subscription) {
     SubscriptionFilter filter = subscription.filter();
     Subscription subscriber = byFilter.get(filter);
@@ -168,7 +168,7 @@ final class ActiveSubscriptions {
     }
   }
 
-  /// The client may have room for more messages.
+  /// Wakes the replays, because the client may have room for more messages.
   private void wakeReplays() {
     if (!replays.isEmpty()) {
       replays.values().forEach(replaysOfLoop::wake);
@@ -214,7 +214,7 @@ final class ActiveSubscriptions {
 
   // ---- permissions
 
-  /// The access rules may have changed.
+  /// Called when the access rules may have changed.
   void onPolicy() {
     outbound.rights().checkDelivery(byFilter.keySet().stream().anyMatch(this::needsChecks));
     outbound.rights().onPolicy();
@@ -226,13 +226,15 @@ final class ActiveSubscriptions {
     byFilter.values().forEach(this::joinOrLeave);
   }
 
-  /// An unauthorized member must leave, or it would take messages from its group, and drop them.
+  /// Joins or leaves a shared group, according to the current permissions. An unauthorized member
+  /// must leave, because it would otherwise take messages from the group and then drop them.
   private void joinOrLeave(Subscription member) {
     SubscriptionFilter filter = member.stored.filter();
     if (!filter.isShared()) {
       return;
     }
-    // A named queue gives a member only what it may read.
+    // The access rules need no check for a named queue, which gives each member only the messages
+    // that it may read.
     boolean joins =
         !outbound.rights().refuses(filter)
             && (filter.kind() == SubscriptionFilter.Kind.QUEUE || rulesAllow(filter));
@@ -246,7 +248,7 @@ final class ActiveSubscriptions {
   }
 
   /// Checks an existing subscription against the current access rules. A subscription that is no
-  /// longer allowed is kept, but its messages are held back.
+  /// longer allowed is kept, but its messages are not delivered.
   void checkStanding(SubscriptionFilter filter) {
     if (needsChecks(filter)) {
       outbound.rights().checkDelivery(true);

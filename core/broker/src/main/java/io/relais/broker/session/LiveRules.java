@@ -11,7 +11,7 @@ import io.relais.broker.tenant.Tenancy;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The rules for clients that operators change while the broker runs.
+/// The rules that apply to clients and that operators can change while the broker runs.
 ///
 /// Owner: any thread.
 public record LiveRules(
@@ -20,7 +20,7 @@ public record LiveRules(
     LiveRewrites rewrites,
     AtomicReference<@Nullable Interception> interception,
     AtomicReference<Tenancy> tenants) {
-  /// Begins without bans, rewrite rules and interceptors.
+  /// Starts with no bans, rewrite rules or interceptors.
   public LiveRules(Policy policy) {
     this(
         new LivePolicy(policy),

@@ -8,9 +8,9 @@ import java.util.function.BooleanSupplier;
 /// Completes the pending operations of this node's clients before a client on another node
 /// continues. See [Barrier].
 ///
-/// Owner: none, immutable. Any thread.
+/// Owner: none, immutable. May be called from any thread.
 ///
-/// @param isDrained whether the node is draining and no message waits for its store
+/// @param isDrained whether the node is draining and no message is waiting for the store
 public record LocalClients(Loop loop, SessionRegistry sessionRegistry, BooleanSupplier isDrained)
     implements Barrier.Duties {
   public LocalClients(Loop loop, SessionRegistry sessionRegistry, Store store) {
@@ -44,8 +44,8 @@ public record LocalClients(Loop loop, SessionRegistry sessionRegistry, BooleanSu
         .execute(
             () -> {
               if (connection.isClaimingSession()) {
-                // The client connects to two nodes at once. If each connection closed the other,
-                // neither would survive. The later claim in the log wins.
+                // The client is connecting to two nodes at once. If each connection closed the
+                // other, neither would survive, so let the later claim in the log win.
                 onReleased.run();
               } else {
                 connection.life().yieldSession(onReleased);

@@ -4,15 +4,16 @@ import java.util.LinkedHashSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// Paces the rechecks of connected clients. Only a few run at once, and the next one starts when
-/// one has finished. So rechecks follow the speed of the authorization service, and leave room for
-/// the requests that clients are waiting for.
+/// Paces the permission rechecks of connected clients. Only a few rechecks run at once, and the
+/// next starts when one has finished. Rechecks therefore adapt to the speed of the authorization
+/// service, and leave capacity for the requests that clients are waiting for.
 ///
-/// A service that hangs would hold each slot for its whole timeout, while the waiting clients keep
-/// permissions that may have been revoked. So each failure adds slots, until the failures stop.
+/// If the service hangs, each recheck holds its slot for the whole timeout, while the waiting
+/// clients keep permissions that may have been revoked. So each failure adds slots, until the
+/// failures stop.
 ///
-/// Owner: one loop. Limits: one entry per session. All loops together have [#SLOTS] slots, or
-/// [#SLOTS_MAX] during failures. Each loop has at least one.
+/// Owner: one loop. Limits: one entry per session. All loops together have [#SLOTS] slots, or up to
+/// [#SLOTS_MAX] during failures. Each loop has at least one slot.
 final class RecheckQueue {
   static final int SLOTS = 16;
   static final int SLOTS_MAX = 1_024;
@@ -20,7 +21,8 @@ final class RecheckQueue {
   private static final long RECOVERY_MILLIS = 1_000;
 
   interface Recheck {
-    /// @param done must be called exactly once, on the loop: with false if a policy has failed
+    /// @param done the callback that must be called exactly once, on the loop. Pass false if a
+    ///   policy has failed
     void run(Consumer<Boolean> done);
   }
 
@@ -41,7 +43,7 @@ final class RecheckQueue {
     slots = usualSlots;
   }
 
-  /// A recheck that is already waiting keeps its position.
+  /// Queues a recheck. A recheck that is already waiting keeps its position.
   void add(Recheck recheck) {
     if (running == 0) {
       slots = usualSlots;
@@ -56,7 +58,7 @@ final class RecheckQueue {
 
   private void startNext() {
     if (isStarting) {
-      return; // a recheck has finished synchronously, and the loop below continues
+      return; // reentrant call from a synchronous recheck; the `while` below continues
     }
     isStarting = true;
     try {

@@ -17,8 +17,8 @@ import io.relais.broker.trace.Watches;
 import io.relais.cluster.Store;
 
 /// Everything that the connections of a broker share. Only the classes that construct other
-/// components use this record: `Connection`, [Session] and `Administration`. They give each part
-/// what it uses.
+/// components use this record: `Connection`, [Session] and `Administration`. They pass each
+/// component only the services that it needs.
 ///
 /// Owner: none, immutable.
 public record Services(
@@ -44,7 +44,8 @@ public record Services(
     return with(other, rules);
   }
 
-  /// For the bridges of this node.
+  /// Returns a copy without access rules, bans, rewrite rules, interceptors or tenants, for this
+  /// node's bridges.
   public Services withoutRules() {
     return with(settings, new LiveRules(Policy.OPEN));
   }

@@ -36,19 +36,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The session of a connected client. [Inbound] handles what the client publishes, [Outbound] sends
-/// messages to it, and [SessionSubscriptions] holds its subscriptions.
+/// messages to the client, and [SessionSubscriptions] holds its subscriptions.
 ///
 /// A *persistent* session has a queue in the store, and QoS 1 and 2 messages reach the client
-/// through this queue. The store also holds its subscriptions and the packet IDs of received QoS 2
-/// messages, and only commands change them. A session is persistent if clean start is 0 or the
-/// expiry is above 0. So it usually continues after the connection, but ends with it if the expiry
-/// is 0.
+/// through this queue. The store also holds the session's subscriptions and the packet IDs of
+/// received QoS 2 messages, which only commands can change. A session is persistent if clean start
+/// is 0 or the expiry is above 0. It usually outlives the connection, but ends with the connection
+/// if the expiry is 0.
 ///
-/// A *transient* session ends with its connection, and its subscriptions exist only here. In a
-/// cluster, or if the client has a will, the store still has a record of it. Through this record, a
-/// transient member of a shared group can get entries of the group's queue.
+/// A *transient* session ends with its connection, and its subscriptions exist only in memory. In a
+/// cluster, or if the client has a will, the store still keeps a record of the session. Through
+/// this record, a transient member of a shared group can get entries from the group's queue.
 ///
-/// A disconnected client has no `Session` object. Its session is only in the store.
+/// A disconnected client has no `Session` object. Its session exists only in the store.
 ///
 /// Owner: the loop of its connection. Any thread may read the final fields and the user name.
 public final class Session {
@@ -185,12 +185,12 @@ public final class Session {
     return status.client();
   }
 
-  /// The user name after the login. Any thread.
+  /// Returns the user name after the login. May be called from any thread.
   public @Nullable String username() {
     return status.username();
   }
 
-  /// The address of the client. Any thread.
+  /// Returns the client's address. May be called from any thread.
   public SocketAddress address() {
     return address;
   }
@@ -199,8 +199,8 @@ public final class Session {
     return status.isPersistent();
   }
 
-  /// Whether the client is a 3.x bridge. It does not get its own messages back, and receives the
-  /// RETAIN flag as it was published.
+  /// Whether the client is an MQTT 3.x bridge. A bridge does not get its own messages back, and
+  /// receives the RETAIN flag as it was published.
   boolean isBridge() {
     return bridge;
   }
@@ -209,7 +209,8 @@ public final class Session {
     return expirySeconds;
   }
 
-  /// Identifies the claim in the store; 0: the store has no record of this session.
+  /// Returns the epoch, which identifies this session's claim in the store, or 0 if the store has
+  /// no record of this session.
   public long epoch() {
     return status.epoch();
   }
@@ -224,7 +225,8 @@ public final class Session {
     requestRecheck(true);
   }
 
-  /// The access rules may have changed. Other policies are queried by [#requestRecheck].
+  /// Called when the access rules may have changed. To query the other policies again, use
+  /// [#requestRecheck].
   public void onPolicy() {
     assert loop().inEventLoop();
     status.onPolicy();
@@ -234,9 +236,10 @@ public final class Session {
     subscriptions.onPolicy();
   }
 
-  /// The policies other than the access rules may have changed. Call [#onPolicy] first.
+  /// Requests a recheck, because policies other than the access rules may have changed. Call
+  /// [#onPolicy] first.
   ///
-  /// @param isUrgent whether the change concerns this user, and not all clients
+  /// @param isUrgent whether the change concerns this particular user rather than all clients
   public void requestRecheck(boolean isUrgent) {
     if (status.hasOtherPolicies() || recheck != null || outbound.rights().isReviewed()) {
       recheck().request(isUrgent);
@@ -295,7 +298,8 @@ public final class Session {
         reason);
   }
 
-  /// Remembers why the client left, unless its ID will never be used again.
+  /// Records in the device memory why the client left, unless its client ID will never be used
+  /// again.
   public void onLeft(DeviceMemory devices, long nowMillis, String reason) {
     if (unnamed && !status.isPersistent()) {
       devices.onUnnamedLeft(status.client());
@@ -306,9 +310,10 @@ public final class Session {
 
   // ---- start and end
 
-  /// See [ReadRights#review]. Call this before [#open].
+  /// Checks the stored subscriptions against the policies, see [ReadRights#review]. Call this
+  /// before [#open].
   public void review(Outcome.Claimed claimed, Runnable onReviewed) {
-    status.onClaimed(claimed.epoch()); // so that a takeover is noticed meanwhile
+    status.onClaimed(claimed.epoch()); // so that a takeover during the review is detected
     outbound
         .rights()
         .review(
@@ -343,8 +348,8 @@ public final class Session {
 
   /// Ends the session, because the connection has ended.
   ///
-  /// @param newExpirySeconds the new expiry; -1: unchanged
-  /// @param ended runs after the store has released the session too
+  /// @param newExpirySeconds the new session expiry, or -1 to leave it unchanged
+  /// @param ended the callback to run after the store has also released the session
   public void end(Command.Parting parting, long newExpirySeconds, Runnable ended) {
     assert loop().inEventLoop();
     boolean claimed = status.isOpen() && status.epoch() != 0;
@@ -359,7 +364,8 @@ public final class Session {
     }
     Map<SubscriptionFilter, List<Message>> unsent = outbound.end();
     subscriptions.end();
-    // Only now, so that the group cannot choose this session again.
+    // Pass the messages on only after the subscriptions have ended, so that the group cannot choose
+    // this session again.
     unsent.forEach((filter, messages) -> distributor.passOn(messages, filter));
     Command.Parting effectiveParting = withoutWill ? Command.Parting.GOODBYE : parting;
     Runnable released =

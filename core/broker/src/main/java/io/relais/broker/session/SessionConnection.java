@@ -17,17 +17,18 @@ public interface SessionConnection extends ConnectionControl {
     int keepAliveSeconds();
   }
 
-  /// The ways to end a connection from outside. Each `then` runs after the session has ended.
+  /// The ways in which other components can end a connection. Each callback runs after the session
+  /// has ended.
   interface Termination {
-    /// The store has given the session to another connection.
+    /// Called when the store has given the session to another connection.
     void onSessionTaken(long epoch);
 
-    /// Another connection with the same client ID waits for the session.
+    /// Gives up the session, because another connection with the same client ID is waiting for it.
     void yieldSession(Runnable onEnded);
 
     void end(ReasonCode reason, Runnable onEnded);
 
-    /// Like [#end], but tells the client nothing.
+    /// Like [#end], but sends nothing to the client.
     void drop(Runnable onEnded);
   }
 
@@ -35,7 +36,7 @@ public interface SessionConnection extends ConnectionControl {
 
   Termination life();
 
-  /// Counts one more filter in a SUBSCRIBE, and says whether the rate limits allow it.
+  /// Counts one filter of a SUBSCRIBE against the rate limits, and returns whether they allow it.
   boolean maySubscribe();
 
   /// Whether the connection still waits for its session.

@@ -12,16 +12,16 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the will and the subscriptions of a connected client again, with the policies that may
+/// Rechecks the will and the subscriptions of a connected client against the policies that may
 /// respond asynchronously. Denied permissions are retried every [#RETRY_MILLIS], because a policy
-/// does not report that a permission has been restored.
+/// does not report when a permission has been restored.
 ///
 /// Owner: the session's loop.
 public final class SessionRecheck implements RecheckQueue.Recheck {
   static final long RETRY_MILLIS = 5_000;
 
-  /// The queues of a loop. They are separate so that nothing waits for the recheck of all clients,
-  /// which can take long.
+  /// The recheck queues of a loop. They are separate so that urgent rechecks and retries need not
+  /// wait for a bulk recheck of all clients, which can take a long time.
   public record Queues(RecheckQueue bulk, RecheckQueue urgent, RecheckQueue retries) {
     public Queues(int loops, LongSupplier millis) {
       this(
@@ -37,13 +37,14 @@ public final class SessionRecheck implements RecheckQueue.Recheck {
   private final Supplier<List<StoredSubscription>> subscriptions;
   private final Runnable onReviewed;
   private final Queues queues;
-  private boolean isRequested; // otherwise only denials are retried
+  private boolean isRequested; // if false, only denials are retried
   private boolean isRunning;
   private boolean isWillAllowed = true;
-  private @Nullable RecheckQueue next; // for a request that came during a recheck
+  private @Nullable RecheckQueue next; // the queue for a request that arrived during a recheck
   private @Nullable Future<?> retry;
 
-  /// @param onReviewed runs when the decisions about the subscriptions apply
+  /// @param onReviewed the callback to run once the verdicts for the subscriptions have taken
+  ///   effect
   SessionRecheck(
       SessionStatus session,
       ReadRights rights,
@@ -88,7 +89,7 @@ public final class SessionRecheck implements RecheckQueue.Recheck {
   }
 
   private void review(boolean isComplete, Consumer<Boolean> done) {
-    if (!session.isOpen()) { // the session has ended, or is reviewed before it opens
+    if (!session.isOpen()) { // the session has ended, or is being reviewed before it opens
       finish(done, true);
       return;
     }
@@ -115,7 +116,7 @@ public final class SessionRecheck implements RecheckQueue.Recheck {
     done.accept(isDecided);
   }
 
-  /// Does nothing unless something is denied.
+  /// Schedules a retry if the will or a subscription is currently denied.
   void scheduleRetry() {
     if (retry == null
         && !isRunning

@@ -46,12 +46,12 @@ public final class SessionRegistry {
     return store.node().equals(owner) ? null : owner;
   }
 
-  /// In no particular order.
+  /// Returns the IDs of the connected clients, in no particular order.
   public Set<String> clientIds() {
     return byClientId.keySet();
   }
 
-  /// How many of the sessions outlive their connection.
+  /// Returns how many of the connected sessions are persistent.
   public int persistent() {
     return persistent.get();
   }

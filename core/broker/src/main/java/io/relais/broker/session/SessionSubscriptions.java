@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// Adds and removes the subscriptions of a connected client. A persistent session's subscriptions
 /// change in the store first, and then in [ActiveSubscriptions].
 ///
-/// Owner: the session's loop. Limits: the subscription count in [BrokerSettings]. Long filters of a
-/// transient session can have [#LONG_FILTERS_BYTES_MAX] in total.
+/// Owner: the session's loop. Limits: the subscription count in [BrokerSettings]. The long filters
+/// of a transient session may use at most [#LONG_FILTERS_BYTES_MAX] bytes in total.
 public final class SessionSubscriptions {
   private static final long LONG_FILTERS_BYTES_MAX = 4 << 20;
 
@@ -49,7 +49,7 @@ public final class SessionSubscriptions {
   private final SessionStatus session;
   private final Loop loop;
   private final ActiveSubscriptions active;
-  private final LongNames longFilters; // of a transient session
+  private final LongNames longFilters; // transient sessions only
   private Set<String> exclusives = Set.of(); // held or requested by a transient session
 
   SessionSubscriptions(
@@ -83,7 +83,7 @@ public final class SessionSubscriptions {
     return active.has(filter);
   }
 
-  /// In creation order.
+  /// Returns all subscriptions, in creation order.
   public List<StoredSubscription> all() {
     return active.all();
   }
@@ -98,7 +98,7 @@ public final class SessionSubscriptions {
     active.open(claimed);
   }
 
-  /// The access rules may have changed.
+  /// Called when the access rules may have changed.
   void onPolicy() {
     active.onPolicy();
   }
@@ -115,8 +115,8 @@ public final class SessionSubscriptions {
 
   /// Releases the exclusive subscriptions of a transient session.
   ///
-  /// @param dropped runs when other clients can subscribe to these filters
-  /// @return false if there are none. Then `dropped` does not run
+  /// @param dropped the callback to run once other clients can subscribe to these filters
+  /// @return false if there are no exclusive subscriptions, in which case `dropped` does not run
   boolean dropExclusives(Runnable dropped) {
     if (exclusives.isEmpty()) {
       return false;
@@ -137,7 +137,7 @@ public final class SessionSubscriptions {
   /// Adds subscriptions that the access rules allow.
   ///
   /// @param policyVersion the version of the rules that authorized the subscriptions
-  /// @param done gets a reason code for each subscription, in order, on this loop
+  /// @param done receives a reason code for each subscription, in order, on this loop
   void add(List<StoredSubscription> requested, int policyVersion, Consumer<List<ReasonCode>> done) {
     assert loop.inEventLoop();
     if (remote.isCluster() && session.isPersistent() && active.areUnchanged(requested)) {
@@ -159,8 +159,9 @@ public final class SessionSubscriptions {
         });
   }
 
-  /// Most devices resubscribe when they reconnect. If no retained message matches, resubscribing
-  /// needs no log entry, and both requests to the other nodes are sent together.
+  /// Handles a repeated SUBSCRIBE in a cluster, which most devices send when they reconnect. If no
+  /// retained message matches, no log entry is needed. The two requests to the other nodes
+  /// (`afterAllKnow` and `afterCatchingUp`) are sent together.
   private void renew(
       List<StoredSubscription> requested, int policyVersion, Consumer<List<ReasonCode>> done) {
     int[] pending = {requested.size() + 1};
@@ -207,7 +208,8 @@ public final class SessionSubscriptions {
     for (StoredSubscription subscription : requested) {
       if (subscription.filter().kind() == SubscriptionFilter.Kind.QUEUE) {
         openQueue(
-            subscription.filter(), unused -> {}); // without a queue, the next command refuses it
+            // if this fails, the Subscribe command refuses the filter
+            subscription.filter(), unused -> {});
       }
     }
     loop.lane()
@@ -239,8 +241,9 @@ public final class SessionSubscriptions {
             });
   }
 
-  /// Only the store knows whether an exclusive filter is free, and whether there is room for a
-  /// queue. Submits the requests for all filters at once, and finishes after the last response.
+  /// Adds subscriptions to a transient session. Only the store knows whether an exclusive filter is
+  /// free, and whether there is room for a named queue, so this method submits the requests for all
+  /// such filters at once and finishes after the last response.
   private void addToTransient(
       List<StoredSubscription> requested, int policyVersion, Consumer<List<ReasonCode>> done) {
     List<ReasonCode> reasons = new ArrayList<>(requested.size());
@@ -281,7 +284,9 @@ public final class SessionSubscriptions {
     countDown.run();
   }
 
-  /// @param done gets null if the session has the subscription now
+  /// Requests an exclusive subscription from the store.
+  ///
+  /// @param done receives the refusal, or null if the session now holds the subscription
   private void takeExclusive(String filter, Consumer<Outcome.@Nullable Refused> done) {
     if (exclusives.isEmpty()) {
       exclusives = new HashSet<>();
@@ -391,7 +396,10 @@ public final class SessionSubscriptions {
     }
   }
 
-  /// @param done gets for each subscription whether it existed, in order, on this loop
+  /// Removes subscriptions.
+  ///
+  /// @param done receives, for each filter in order, whether the subscription existed. Called on
+  ///   this loop
   void remove(List<SubscriptionFilter> filters, Consumer<List<Boolean>> done) {
     assert loop.inEventLoop();
     if (session.isPersistent()) {
@@ -422,11 +430,11 @@ public final class SessionSubscriptions {
     done.accept(existed);
   }
 
-  /// Ends a subscription for an operator. The client is not notified, because MQTT has no packet
-  /// for that.
+  /// Ends a subscription at an operator's request. The client is not notified, because MQTT has no
+  /// packet for that.
   ///
-  /// @param done gets whether the subscription existed, or null if the session has ended, on this
-  ///   loop
+  /// @param done receives whether the subscription existed, or null if the session has ended.
+  ///   Called on this loop
   public void withdraw(SubscriptionFilter filter, Consumer<@Nullable Boolean> done) {
     assert loop.inEventLoop();
     if (!session.isPersistent()) {
@@ -464,8 +472,8 @@ public final class SessionSubscriptions {
 
   // ---- memory for filters
 
-  /// Counts the memory for a filter of a transient session. For persistent sessions, the store does
-  /// this.
+  /// Reserves memory for a filter of a transient session, and returns whether the filter fits. For
+  /// persistent sessions, the store does this accounting.
   private boolean hasRoom(SubscriptionFilter filter) {
     return !isCounted(filter) || has(filter) || longFilters.take(LongNames.bytesOf(filter));
   }

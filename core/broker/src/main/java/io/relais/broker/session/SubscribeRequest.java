@@ -26,11 +26,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Handles a SUBSCRIBE: checks each filter, applies the access rules, and adds the subscriptions.
-/// One SUBACK covers all filters, in their order. [MQTT-3.8.4-5]
+/// One SUBACK covers all filters of a packet, in their order. [MQTT-3.8.4-5]
 ///
-/// A request can cover several consecutive packets, so that they wait for the store only once.
+/// A request can combine several consecutive packets, so that they wait for the store only once.
 ///
-/// Owner: the session's loop. Limits: packets join only up to [#JOINED_FILTERS_MAX] filters.
+/// Owner: the session's loop. Limits: packets are combined only up to a total of
+/// [#JOINED_FILTERS_MAX] filters.
 public final class SubscribeRequest {
   private static final int REPLAYS_MAX = 16;
   private static final int JOINED_FILTERS_MAX = 1_000;
@@ -53,7 +54,7 @@ public final class SubscribeRequest {
   private final Session session;
   private final Client client;
   private final List<Packet.Subscribe> packets = new ArrayList<>(1);
-  private final int policyVersion; // when the first filter was authorized
+  private final int policyVersion; // the version when the first filter was authorized
   private final List<Result> results = new ArrayList<>(); // for the filters of all packets
   private final List<StoredSubscription> wanted = new ArrayList<>();
   private final List<Result> ofWanted = new ArrayList<>();
@@ -61,7 +62,7 @@ public final class SubscribeRequest {
   private boolean hasRefusal;
   private int newFilters;
   private int newReplays;
-  private int next; // the index in `wanted` of the next filter to authorize
+  private int next; // index in `candidates` of the next filter to authorize
 
   public SubscribeRequest(
       Session session,
@@ -78,8 +79,9 @@ public final class SubscribeRequest {
     this.policyVersion = session.status().policyVersion();
   }
 
-  /// Whether the packet may be added after the previous one. An invalid packet may not, because the
-  /// earlier packets must get their SUBACKs before it ends the connection.
+  /// Whether the packet may be combined with the previous packets. An invalid packet may not,
+  /// because the earlier packets must get their SUBACKs before the invalid packet ends the
+  /// connection.
   public boolean canJoin(Packet.Subscribe following) {
     if (results.size() + following.subscriptions().size() > JOINED_FILTERS_MAX) {
       return false;
@@ -151,7 +153,7 @@ public final class SubscribeRequest {
 
   /// Parses a filter from a client.
   ///
-  /// @throws MalformedPacket if it is invalid. This closes the connection [MQTT-4.7.3-1]
+  /// @throws MalformedPacket if the filter is invalid, which closes the connection [MQTT-4.7.3-1]
   ///   [v3:MQTT-4.8.0-1]
   static SubscriptionFilter parse(String text) throws MalformedPacket {
     try {
@@ -188,7 +190,9 @@ public final class SubscribeRequest {
     result.why = detail;
   }
 
-  /// @param done gets a SUBACK for each packet, on the loop
+  /// Authorizes and adds the subscriptions.
+  ///
+  /// @param done receives one SUBACK per packet, on the loop
   public void run(Consumer<List<Packet>> done) {
     Policy policy = session.status().policy();
     while (next < wanted.size()) {
@@ -248,7 +252,9 @@ public final class SubscribeRequest {
     return "there is not enough memory for more subscriptions";
   }
 
-  /// @return false if there will be no SUBACK
+  /// Applies the policy's verdict to the next filter.
+  ///
+  /// @return false if the policy has failed, so that no SUBACK will be sent
   private boolean decide(Policy.Verdict verdict) {
     if (verdict == Policy.Verdict.FAILED) {
       session.connection().closeUndecided(ConnectionControl.POLICY_FAILED);
@@ -269,14 +275,15 @@ public final class SubscribeRequest {
   }
 
   private boolean isNarrowed(SubscriptionFilter filter) {
-    // Another kind of policy may not check deliveries.
+    // Filters are narrowed only under the access rules alone, because other policies might not
+    // check each delivery.
     return settings.narrowsFilters()
         && session.status().rules() != null
         && !session.status().hasOtherPolicies()
         && Rules.narrows(session.status().policy(), client, filter);
   }
 
-  /// Many clients ignore their SUBACK, so the device list shows the first refusal.
+  /// Records the first refusal for the device list, because many clients ignore their SUBACK.
   private void noteRefusal(String filter, String reason, String detail) {
     Loop loop = session.loop();
     if (!hasRefusal && devices.wantsRefusedMessage()) {
@@ -301,8 +308,8 @@ public final class SubscribeRequest {
     List<ReasonCode> reasons = new ArrayList<>(packetResults.size());
     String reasonString = null;
     for (Result result : packetResults) {
-      // In 3.1, SUBACK has no code for an error. So it grants the subscription, but nothing is
-      // delivered.
+      // In MQTT 3.1, SUBACK has no error code. So the SUBACK reports the subscription as granted,
+      // but nothing is delivered.
       boolean saysGranted = version == ProtocolVersion.MQTT_3_1 && result.reason.isError();
       reasons.add(saysGranted ? ReasonCode.granted(result.asked.qos()) : result.reason);
       reasonString = result.why == null ? reasonString : result.why;

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Handles an UNSUBSCRIBE. It rewrites filters in the same way as SUBSCRIBE, so that clients can
-/// end their subscriptions.
+/// Handles an UNSUBSCRIBE. Filters are rewritten in the same way as for SUBSCRIBE, so that they
+/// match the client's subscriptions.
 ///
 /// Owner: the session's loop.
 public final class UnsubscribeRequest {
@@ -20,7 +20,8 @@ public final class UnsubscribeRequest {
   private final RemoteNodes remote;
   private final int packetId;
   private final List<SubscriptionFilter> filters = new ArrayList<>();
-  private final List<ReasonCode> reasons = new ArrayList<>(); // errors have no filter
+  // error codes have no entry in `filters`
+  private final List<ReasonCode> reasons = new ArrayList<>();
 
   /// @throws MalformedPacket if the standard requires closing the connection
   public UnsubscribeRequest(
@@ -44,7 +45,7 @@ public final class UnsubscribeRequest {
     reasons.add(ReasonCode.SUCCESS);
   }
 
-  /// @param done gets the UNSUBACK, on the loop
+  /// @param done receives the UNSUBACK, on the loop
   public void run(Consumer<Packet> done) {
     // As on a single node, the client still gets messages published before the UNSUBSCRIBE.
     remote.afterCatchingUp(
@@ -56,7 +57,8 @@ public final class UnsubscribeRequest {
         });
   }
 
-  /// After the UNSUBACK, no other node chooses this node for a shared group member that has left.
+  /// Sends the UNSUBACK once the other nodes know about the change. After the UNSUBACK, no other
+  /// node routes a message here for a shared group member that has left.
   private void answer(List<Boolean> existed, Consumer<Packet> done) {
     remote.afterAllKnow(
         session.isPersistent(),

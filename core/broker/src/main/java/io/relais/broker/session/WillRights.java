@@ -7,8 +7,8 @@ import io.relais.broker.client.SessionStatus;
 import io.relais.protocol.Packet;
 import java.util.function.Consumer;
 
-/// Whether a client may still publish its will. A closing connection cannot wait for a policy, so
-/// this class caches the last decision of the asynchronous policies.
+/// Tracks whether a client may still publish its will. A closing connection cannot wait for a
+/// policy, so this class caches the last decision of the asynchronous policies.
 ///
 /// Owner: the session's loop.
 final class WillRights {
@@ -25,7 +25,7 @@ final class WillRights {
 
   /// Queries the policies other than the access rules.
   ///
-  /// @param onVerdict runs later, on the loop
+  /// @param onVerdict receives the verdict later, on the loop
   void recheck(SessionStatus session, Consumer<Verdict> onVerdict) {
     var later =
         new BackgroundCheck(
@@ -44,8 +44,8 @@ final class WillRights {
     }
   }
 
-  /// Called at the end of the connection. If a policy cannot respond immediately, the last decision
-  /// applies.
+  /// Whether the will may be published. Called when the connection ends. If a policy cannot respond
+  /// immediately, the last cached decision applies.
   boolean mayPublish(SessionStatus session) {
     remember(ask(session.policy(), session, BackgroundCheck.CACHE_ONLY));
     return !isDenied;

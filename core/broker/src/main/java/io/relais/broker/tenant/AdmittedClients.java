@@ -8,19 +8,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Remembers the admitted clients that suggest a mistake in the configuration of tenants. It also
-/// remembers clients that have left, because a short connection is enough to read retained
+/// Remembers admitted clients that indicate a mistake in the tenant configuration. Clients are
+/// remembered even after they disconnect, because a short connection is enough to read retained
 /// messages.
 ///
-/// Owner: any thread. Limits: one client per listener, and one each for about [#BANS_MAX] bans.
+/// Owner: any thread. Limits: one client per listener, and one client per ban for about [#BANS_MAX]
+/// bans.
 public final class AdmittedClients {
   private static final int BANS_MAX = 20;
 
   private final Set<String> listenersWithTenant = ConcurrentHashMap.newKeySet();
-  private final Map<String, Client> lastWithoutTenant = new ConcurrentHashMap<>(); // by listener
+  // keyed by listener
+  private final Map<String, Client> lastWithoutTenant = new ConcurrentHashMap<>();
   private final Map<Ban, Client> missedByBan = new ConcurrentHashMap<>();
 
-  /// @param nowMillis in log time
+  /// @param nowMillis the current log time
   void add(Client client, BanList bans, long nowMillis) {
     if (client.mount() == null) {
       lastWithoutTenant.put(client.listener(), client);
@@ -33,16 +35,18 @@ public final class AdmittedClients {
     }
   }
 
-  /// For each listener that has served both kinds of clients, the last client without a tenant.
+  /// For each listener that has served clients both with and without a tenant, returns the last
+  /// client without a tenant.
   public List<Client> withoutTenantOnMixedListeners() {
     return lastWithoutTenant.values().stream()
         .filter(client -> listenersWithTenant.contains(client.listener()))
         .toList();
   }
 
-  /// The bans that would apply to a client if it had no tenant, each with such a client.
+  /// Returns the bans that miss a client only because the client has a tenant, each mapped to one
+  /// such client.
   ///
-  /// @param nowMillis in log time
+  /// @param nowMillis the current log time
   public Map<Ban, Client> missedBy(BanList bans, long nowMillis) {
     missedByBan
         .entrySet()

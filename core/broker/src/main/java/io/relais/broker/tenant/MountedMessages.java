@@ -11,16 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// Moves messages, with their Response Topics, into a mount point and out of it.
+/// Adds and removes a tenant's mount point in the topics and Response Topics of messages.
 public final class MountedMessages {
   private MountedMessages() {}
 
-  /// The message as the clients of a tenant get it.
+  /// Returns the message as the tenant's clients receive it, without the mount point.
   public static Message unmounted(Message message, Mount mount) {
     return with(message, mount.unmounted(message.topic()), mount::unmounted);
   }
 
-  /// So that the answer of a client outside the tenant comes back into it.
+  /// Adds the mount point to the Response Topic, so that a response from a client outside the
+  /// tenant reaches the tenant.
   public static Message withMountedResponse(Message message, Mount mount) {
     return with(message, message.topic(), mount::mounted);
   }
@@ -41,7 +42,8 @@ public final class MountedMessages {
         message.publisher());
   }
 
-  /// Leaves out a Response Topic that becomes too long, because nobody could subscribe to it.
+  /// Applies `change` to the Response Topic. If the result is too long, the property is omitted,
+  /// because nobody could subscribe to that topic.
   public static Properties withResponse(Properties properties, UnaryOperator<String> change) {
     List<Properties.Entry> all = new ArrayList<>();
     for (Properties.Entry entry : properties.entries()) {

@@ -18,38 +18,40 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides under which client ID, and in which tenant, a client is known after its login.
+/// Decides which client ID and which tenant a client has after its login.
 ///
-/// Owner: any thread. A change of the settings replaces it.
+/// Owner: any thread. When the settings change, this object is replaced.
 public final class Tenancy {
-  /// @param forTenantsOnly names of listeners
-  /// @param withUsernameAsId names of listeners
-  /// @param recorded is asked about the members that no tenant of these settings has
+  /// @param forTenantsOnly the names of the listeners that accept only clients with a tenant
+  /// @param withUsernameAsId the names of the listeners that use the user name as the client ID
+  /// @param recorded consulted for members that belong to no tenant in these settings
   public record Settings(
       List<TenantSettings> tenants,
       Set<String> forTenantsOnly,
       Set<String> withUsernameAsId,
       RecordedMembers recorded) {
-    /// As in release 1.1.0.
+    /// The constructor of release 1.1.0, kept for compatibility.
     public Settings(
         List<TenantSettings> tenants, Set<String> forTenantsOnly, Set<String> withUsernameAsId) {
       this(tenants, forTenantsOnly, withUsernameAsId, RecordedMembers.NONE);
     }
   }
 
-  /// The members that have had a tenant on any node, and that no operator has released since.
+  /// The members that have belonged to a tenant on any node, and that no operator has released
+  /// since.
   public interface RecordedMembers {
     RecordedMembers NONE = unused -> null;
 
-    /// The name of the member's last tenant, or null. Called on loops, so it must not block.
+    /// Returns the name of the member's last tenant, or null. Called on event loops, so it must not
+    /// block.
     @Nullable String tenantOf(TenantMember member);
 
-    /// True only if [#tenantOf] is null for every member.
+    /// Returns true only if [#tenantOf] returns null for every member.
     default boolean isEmpty() {
       return false;
     }
 
-    /// Whether there is a user or a group among them.
+    /// Whether the recorded members include a user or a group.
     default boolean includeLogins() {
       return false;
     }
@@ -60,7 +62,10 @@ public final class Tenancy {
 
   public sealed interface Result {}
 
-  /// @param tenant null: it sees the topics of all
+  /// A client that is accepted.
+  ///
+  /// @param tenant the client's tenant, or null if the client has none and so sees the topics of
+  ///   all tenants
   public record Placed(Client client, @Nullable Tenant tenant) implements Result {}
 
   public record Refused(ReasonCode reason, String why) implements Result {}
@@ -86,7 +91,8 @@ public final class Tenancy {
     }
   }
 
-  /// A tenant whose mount point stays keeps its counts.
+  /// Returns a new instance for changed settings. A tenant whose mount point is unchanged keeps its
+  /// counters.
   public Tenancy changed(Settings next, String node) {
     return new Tenancy(next, byPrefix, node);
   }
@@ -104,14 +110,17 @@ public final class Tenancy {
     return admitted;
   }
 
-  /// @param nowMillis in log time
+  /// @param nowMillis the current log time
   public void onAdmitted(Client client, BanList bans, long nowMillis) {
     if (!byPrefix.isEmpty()) {
       admitted.add(client, bans, nowMillis);
     }
   }
 
-  /// @param givenName the user name in CONNECT, which counts as an ID where names are not checked
+  /// Determines the client ID and the tenant of a client that has logged in.
+  ///
+  /// @param givenName the user name in CONNECT. A listener that uses user names as client IDs falls
+  ///   back to this name if the client has no verified user name
   public Result admit(Client client, @Nullable String givenName) {
     if (!settings.withUsernameAsId.contains(client.listener())) {
       return place(client);
@@ -124,11 +133,12 @@ public final class Tenancy {
         : place(client.named(name, null));
   }
 
-  /// A node without users ignores user names. When the last user or source of users is removed,
-  /// that would turn the clients of tenants into anonymous clients, which see all tenants.
+  /// Refuses a client whose user name may belong to a tenant but cannot be verified. A node without
+  /// users ignores user names. So removing the last user or user source would otherwise turn the
+  /// clients of tenants into anonymous clients, which see all tenants.
   ///
-  /// @param result of [#admit] or [#assume]
-  /// @param sourcesOf the authentication sources of a listener, by its name
+  /// @param result the result of [#admit] or [#assume]
+  /// @param sourcesOf returns the authentication sources for a listener name
   public Result checkGivenName(
       Result result,
       @Nullable String givenName,
@@ -148,12 +158,12 @@ public final class Tenancy {
             "its user name may belong to a tenant, but there are no users to check it against");
   }
 
-  /// The tenant of a client ID as the broker knows it, or null.
+  /// Returns the tenant of a broker-wide client ID, or null if the ID has none.
   public @Nullable Tenant of(String clientId) {
     return clientId.startsWith(Mount.RESERVED) ? Mount.find(byPrefix, clientId) : null;
   }
 
-  /// Splits a topic or filter of the broker.
+  /// Splits a broker-wide topic or filter into its tenant and its local name.
   public LocalName splitTopic(String topic) {
     Tenant tenant = Mount.find(byPrefix, topic);
     return tenant == null || !tenant.settings().mount().contains(topic)
@@ -161,7 +171,7 @@ public final class Tenancy {
         : new LocalName(tenant.settings(), tenant.settings().mount().unmounted(topic));
   }
 
-  /// Splits a client ID of the broker.
+  /// Splits a broker-wide client ID into its tenant and its local name.
   public LocalName splitClientId(String clientId) {
     Tenant tenant = of(clientId);
     return tenant == null
@@ -169,7 +179,8 @@ public final class Tenancy {
         : new LocalName(tenant.settings(), tenant.settings().mount().unmountedId(clientId));
   }
 
-  /// Only for explanations, where an operator may give the client ID with its prefix.
+  /// Like [#admit], but also accepts a client ID with a tenant prefix, as an operator may enter it.
+  /// Use this only to explain decisions.
   public Result assume(Client client, @Nullable String givenName) {
     Tenant named = of(client.clientId());
     if (named == null) {
@@ -179,7 +190,8 @@ public final class Tenancy {
     return new Placed(client.named(mount.unmountedId(client.clientId()), mount), named);
   }
 
-  /// Also for a client that has been placed before.
+  /// Assigns a client to its tenant, if it has one, or refuses the client. May also be called for a
+  /// client that has been assigned before.
   public Result place(Client client) {
     Set<Tenant> found = tenantsOf(client);
     if (found.size() > 1) {
@@ -205,8 +217,8 @@ public final class Tenancy {
         : new Placed(client, null);
   }
 
-  /// A client that has lost its tenant must get neither all topics, nor those of the tenant whose
-  /// listener it uses.
+  /// Returns a refusal if the client has lost its tenant, otherwise null. Such a client must not
+  /// get access to all topics, nor to the topics of the tenant whose listener it uses.
   private @Nullable Refused refusalOfFormerMember(Client client, @Nullable Tenant tenant) {
     if (settings.recorded.isEmpty()) {
       return null;

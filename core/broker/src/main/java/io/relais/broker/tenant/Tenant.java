@@ -12,13 +12,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// What the clients of one mount point use, and whether they may use more. It adds what is on its
-/// way to the store to what the store has counted. Nodes of a cluster that decide at the same
-/// moment can exceed a limit together.
+/// Tracks the resources that the clients of one mount point use, and decides whether they may use
+/// more. Usage is what the store has counted plus what is in flight to the store. Cluster nodes
+/// that decide at the same moment can together exceed a limit.
 ///
-/// Owner: any thread. Connections and sessions are counted under its lock.
+/// Owner: any thread. Connections and sessions are counted under this object's lock.
 public final class Tenant {
-  /// What is counted on this node.
+  /// The counters that this node keeps for a tenant.
   public enum Count {
     RECEIVED,
     RECEIVED_BYTES,
@@ -31,13 +31,15 @@ public final class Tenant {
     EVICTED_MESSAGES
   }
 
-  /// An eviction frees this fraction of the limit in addition, so that few messages need one.
+  /// An eviction frees an extra `1 / SPARE_FRACTION` of the limit, so that few messages need an
+  /// eviction.
   private static final int SPARE_FRACTION = 100;
 
   private final String node;
   private final MountUsage stored = new MountUsage();
   private final Map<Count, LongAdder> counts = new EnumMap<>(Count.class);
-  private final Map<String, Integer> connectionsById = new HashMap<>(); // two during a takeover
+  // the count is 2 during a takeover
+  private final Map<String, Integer> connectionsById = new HashMap<>();
   private final Set<String> newSessions = new HashSet<>();
   private final Set<String> newQueues = new HashSet<>();
   private final AtomicLong submittedBytes = new AtomicLong();
@@ -76,14 +78,15 @@ public final class Tenant {
     return connectionsById.size();
   }
 
-  /// On all nodes.
+  /// Returns the number of connections on all nodes.
   public int connections() {
     return connectionsHere() + stored.connectedBesides(node);
   }
 
-  /// Counts a connection until [#leave]. A client may always take over its own connection.
+  /// Counts a connection until [#leave] is called. A client may always take over its own
+  /// connection.
   ///
-  /// @return why there is no room for it, or null
+  /// @return the reason if a limit refuses the connection, otherwise null
   public synchronized @Nullable String enter(String clientId, boolean isPersistent) {
     TenantSettings limits = settings;
     if (!hasConnectionFor(clientId)) {
@@ -111,7 +114,7 @@ public final class Tenant {
         || stored.isConnected(clientId);
   }
 
-  /// Whether it has sessions, queues or stored messages.
+  /// Whether the tenant has sessions, queues or stored messages.
   public boolean hasData() {
     return stored.bytes() > 0 || stored.sessions() > 0 || stored.queues() > 0;
   }
@@ -132,9 +135,9 @@ public final class Tenant {
     }
   }
 
-  /// Counts a named queue until [#onQueueOpened].
+  /// Counts a new named queue until [#onQueueOpened] is called.
   ///
-  /// @return why there is no room for it, or null
+  /// @return the reason if the limit refuses the queue, otherwise null
   public synchronized @Nullable String openQueue(String filter) {
     int limit = settings.queues();
     if (limit == 0 || newQueues.contains(filter) || stored.hasQueue(filter)) {
@@ -148,14 +151,15 @@ public final class Tenant {
     return null;
   }
 
-  /// The store has created the queue, or has refused it.
+  /// Called when the store has created or refused the queue.
   public synchronized void onQueueOpened(String filter) {
     newQueues.remove(filter);
   }
 
-  /// Plans the eviction that a message needs. Its bytes count as free until [#onEvicted].
+  /// Plans the eviction that is needed to make room for a message. The planned bytes count as free
+  /// until [#onEvicted] is called.
   ///
-  /// @return how many bytes to evict; 0 if the message fits, or if an eviction would not help
+  /// @return how many bytes to evict, or 0 if the message fits or an eviction would not help
   public long planEviction(int messageBytes) {
     long limit = settings.storedBytes();
     if (!settings.evicts() || limit == 0) {
@@ -177,13 +181,14 @@ public final class Tenant {
     add(Count.EVICTED_MESSAGES, messages);
   }
 
-  /// Counts a message for the store until [#onStored].
+  /// Counts a message that is submitted to the store, until [#onStored] is called.
   ///
-  /// @return why there is no room for it, or null
+  /// @return the reason if the limit refuses the message, otherwise null
   public @Nullable String submit(int bytes, boolean isExempt) {
     long limit = settings.storedBytes();
     submittedBytes.addAndGet(bytes);
-    // Another loop may have used the planned room. The next message then evicts for both.
+    // Evictable bytes count as free. If another loop has used the room of a planned eviction, the
+    // next message evicts enough for both.
     if (limit > 0 && !isExempt && submittedBytes.get() + unevictableBytes() > limit) {
       onStored(bytes);
       return refusal(Count.REFUSED_MESSAGES, limit, "stored-bytes");
@@ -195,7 +200,8 @@ public final class Tenant {
     submittedBytes.addAndGet(-bytes);
   }
 
-  /// Wills and deletions have twice the room, because clients need them to free some.
+  /// Whether the tenant uses less than twice its storage limit. Wills and deletions of retained
+  /// messages may use this reserve, because clients need them to free up space.
   public boolean hasReserveLeft() {
     long limit = settings.storedBytes();
     return limit == 0 || stored.bytes() / 2 < limit;

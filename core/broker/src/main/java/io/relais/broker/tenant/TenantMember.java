@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /// A user, group or listener whose clients belong to a tenant.
 public record TenantMember(Kind kind, String name) {
-  /// The setting of a tenant that names the member.
+  /// The kind of member, which corresponds to the tenant setting that lists it.
   public enum Kind {
     USER,
     GROUP,
@@ -27,7 +27,7 @@ public record TenantMember(Kind kind, String name) {
     return new TenantMember(Kind.LISTENER, name);
   }
 
-  /// For messages, like `the group 'acme'`.
+  /// Returns a description for use in messages, such as `the group 'acme'`.
   @Override
   public String toString() {
     return "the " + kind.label() + " '" + name + "'";

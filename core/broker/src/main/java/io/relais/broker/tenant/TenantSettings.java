@@ -4,9 +4,10 @@ import io.relais.broker.rate.RateLimits;
 import io.relais.protocol.Mount;
 import java.util.List;
 
-/// Who belongs to a tenant, and its limits. For those, 0 means none.
+/// The members and limits of a tenant. A limit of 0 means unlimited.
 ///
-/// @param evicts whether messages of its offline sessions are dropped at `storedBytes`
+/// @param evicts whether messages of the tenant's offline sessions are dropped when `storedBytes`
+///   is reached
 public record TenantSettings(
     String name,
     Mount mount,
@@ -19,7 +20,7 @@ public record TenantSettings(
     RateLimits rates,
     int queues,
     boolean evicts) {
-  /// As in release 1.1.0.
+  /// The constructor of release 1.1.0, kept for compatibility.
   public TenantSettings(
       String name,
       Mount mount,

@@ -1,4 +1,4 @@
-/// Tenants: who belongs to which, and what each may use.
+/// Tenants: which clients belong to each tenant, and which resources each tenant may use.
 @NullMarked
 package io.relais.broker.tenant;
 

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Records step by step what happens to a message.
 ///
-/// Owner: the loop of the publisher creates it. Other loops and the answers of the store add steps.
-/// Any thread may read it. Limits: [#STEPS_MAX] steps, and [#TOLD_MAX] subscribers of each loop.
+/// Owner: the publisher's loop creates the trace. Other loops, and the responses of the store, add
+/// steps. Any thread may read it. Limits: [#STEPS_MAX] steps, and [#TOLD_MAX] subscribers per loop.
 /// Further subscribers are only counted.
 public final class MessageTrace {
   static final int STEPS_MAX = 200;
@@ -60,7 +60,8 @@ public final class MessageTrace {
     this.watches = watches;
   }
 
-  /// The time since 1970. Together with the loop, it identifies the message.
+  /// Returns the time in microseconds since 1970. Together with the loop, this time identifies the
+  /// message.
   public long micros() {
     return micros;
   }
@@ -69,12 +70,14 @@ public final class MessageTrace {
     return loop;
   }
 
-  /// The publisher, also for its will and its delayed messages; null: an operator or the broker.
+  /// Returns the publisher's client ID, also for wills and delayed messages, or null if an operator
+  /// or the broker published the message.
   public @Nullable String clientId() {
     return publish.clientId();
   }
 
-  /// The publisher at that time; null if the broker published it, for example a will.
+  /// Returns the publisher's identity at the time of publishing, or null if the broker published
+  /// the message, as it does for a will.
   public @Nullable Client client() {
     return client;
   }
@@ -157,7 +160,7 @@ public final class MessageTrace {
     add(step, outcome.label(), reason);
   }
 
-  /// A subscriber gets the message from its queue, now or later.
+  /// Records that a subscriber gets the message from its queue, now or later.
   public void queued() {
     queued = true;
   }
@@ -173,12 +176,12 @@ public final class MessageTrace {
         + reason.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
-  /// The message was sent to a subscriber.
+  /// Records that the message was sent to a subscriber.
   public void delivered() {
     delivered = true;
   }
 
-  /// The message was dropped for a subscriber.
+  /// Records that the message was dropped for a subscriber.
   public void dropped() {
     dropped = true;
   }

@@ -8,12 +8,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// The recent messages of a loop, and what happened to them. Only a limited number is recorded each
-/// second, and the same number of refused ones, so the cost does not grow with the load. Messages
-/// on watched topics are always recorded.
+/// The recent messages of a loop, and what happened to them. Only a limited number of messages is
+/// recorded per second, plus the same number of refused messages, so the cost does not grow with
+/// the load. Messages on watched topics are always recorded.
 ///
-/// Owner: the loop. Limits: the number of messages in [TraceLimits]. Messages whose topic and
-/// client ID have more than [#NAMES_CHARS_MAX] characters are not recorded.
+/// Owner: the loop. Limits: the number of messages in [TraceLimits]. A message is not recorded if
+/// its topic and client ID together have more than [#NAMES_CHARS_MAX] characters.
 public final class MessageTraces {
   static final int NAMES_CHARS_MAX = 2_048;
   private final Timeline timeline;
@@ -23,8 +23,8 @@ public final class MessageTraces {
   private int left;
   private int leftOfRefused;
 
-  /// @param capacity the number of messages to remember; 0: none
-  /// @param perTick how many to record between two calls of [#onTick]
+  /// @param capacity the number of messages to keep, or 0 for none
+  /// @param perTick how many messages to record between two calls of [#onTick]
   public MessageTraces(Timeline timeline, int capacity, int perTick) {
     this.timeline = timeline;
     this.most = capacity;
@@ -37,14 +37,14 @@ public final class MessageTraces {
     leftOfRefused = ofTick;
   }
 
-  /// Whether to record the next message.
+  /// Whether the next message should be recorded.
   ///
-  /// @param watches the watches of its topic
+  /// @param watches the watches on the message's topic
   public boolean wants(Watch[] watches) {
     return left > 0 || watches.length > 0;
   }
 
-  /// The same for a message that its client may not publish.
+  /// Like [#wants], but for a message that its client may not publish.
   public boolean wantsRefused(Watch[] watches) {
     return leftOfRefused > 0 || watches.length > 0;
   }
@@ -61,7 +61,8 @@ public final class MessageTraces {
     return trace;
   }
 
-  /// For a message that another node remembers. Only the watches get its steps on this node.
+  /// Creates a trace for a message that another node records. On this node, the steps go only to
+  /// the watches.
   public MessageTrace resume(TracedPublish publish, Watch[] watches) {
     return new MessageTrace(timeline, publish, watches);
   }
@@ -116,7 +117,7 @@ public final class MessageTraces {
                 payload));
   }
 
-  /// Newest first.
+  /// Returns up to `limit` matching traces, newest first.
   public List<MessageTrace> newest(Predicate<MessageTrace> filter, int limit) {
     List<MessageTrace> found = new ArrayList<>();
     for (var all = ring.descendingIterator(); all.hasNext() && found.size() < limit; ) {

@@ -13,11 +13,11 @@ import io.relais.protocol.Sender;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Records the packets of a connection that somebody watches. Other connections have no probe.
+/// Records the packets of a watched connection. Other connections have no probe.
 ///
-/// Owner: the connection's loop. Limits: it decodes one packet at a time, and copies as much of the
-/// payload as the watches want. Payloads that are written in slices are not in the outbox, so they
-/// are not copied.
+/// Owner: the connection's loop. Limits: decodes one packet at a time, and copies only as much of
+/// the payload as the watches request. Payloads that are written in slices are not in the outbox,
+/// so they are not copied.
 public final class Probe {
   private final Timeline timeline;
   private final String clientId;
@@ -48,7 +48,8 @@ public final class Probe {
     read(Direction.IN, Sender.CLIENT, array, at, end, end - at);
   }
 
-  /// Records packets that are about to be sent. The payload of the last one may be missing.
+  /// Records packets that are about to be sent. The payload of the last packet may be missing from
+  /// the array.
   public void sent(byte[] array, int end) {
     int at = 0;
     while (at < end) {
@@ -70,7 +71,8 @@ public final class Probe {
     }
   }
 
-  /// @param length the length of the whole packet. The end of its payload may be missing
+  /// @param length the length of the whole packet, even if the end of its payload is missing from
+  ///   the array
   private void read(Direction direction, Sender sender, byte[] array, int at, int end, int length) {
     PacketType type = PacketType.of(array[at] >> 4 & 15);
     try {
@@ -112,7 +114,7 @@ public final class Probe {
     tell(direction, PacketType.PUBLISH, length, view.packetId(), topic, text, payload);
   }
 
-  /// Returns the available part of a packet, with a matching Remaining Length.
+  /// Returns a copy of the available part of a packet, with the Remaining Length adjusted to match.
   private static byte[] shortened(byte[] array, int at, int end) {
     int body = at + 1;
     while (array[body] < 0) {
@@ -151,7 +153,7 @@ public final class Probe {
             text,
             payload);
     if (!Timeline.isControl(type)) {
-      timeline.watched(entry); // the others are in the ring of all clients
+      timeline.watched(entry); // control packets are already in the ring for all clients
     }
     tell(entry);
   }

@@ -11,20 +11,21 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Recent packets and events of the clients on a loop. It records the important packets of all
-/// clients, and all packets of clients that somebody watches. These are in separate rings, so a
-/// busy client does not push out the others.
+/// Recent packets and events of the clients on a loop. The timeline records the important packets
+/// of all clients, and all packets of watched clients. The two kinds are kept in separate ring
+/// buffers, so a busy watched client does not push out the entries of other clients.
 ///
-/// Owner: the loop. Limits: the number of entries in [TraceLimits], each with up to
-/// [#TEXT_CHARS_MAX] characters of text, names of up to [#NAME_CHARS_MAX], and no payload.
+/// Owner: the loop. Limits: the number of entries in [TraceLimits]. Each entry has up to
+/// [#TEXT_CHARS_MAX] characters of text, names of up to [#NAME_CHARS_MAX] characters, and no
+/// payload.
 public final class Timeline {
-  /// How a note about a refused login or message begins.
+  /// The prefix of a note about a refused login or message.
   public static final String REFUSED = "refused: ";
 
   static final int TEXT_CHARS_MAX = 1_000;
   static final int NAME_CHARS_MAX = 256;
 
-  /// The newest entries. It grows until it is full.
+  /// A ring buffer of the newest entries. It grows until it reaches its capacity.
   private static final class Ring {
     private final ArrayList<TimelineEntry> entries = new ArrayList<>(0);
     private final int most;
@@ -50,7 +51,7 @@ public final class Timeline {
   private final Ring watched;
   private long lastMicros;
 
-  /// @param entriesMax the size of each ring; 0: nothing is recorded
+  /// @param entriesMax the capacity of each ring buffer, or 0 to record nothing
   public Timeline(int loop, int entriesMax) {
     this.loop = loop;
     this.on = entriesMax > 0;
@@ -67,7 +68,8 @@ public final class Timeline {
     return loop;
   }
 
-  /// The time of the next entry.
+  /// Returns the timestamp for the next entry, in microseconds since 1970. Each call returns a
+  /// higher value.
   long micros() {
     Instant now = Instant.now();
     long micros = now.getEpochSecond() * 1_000_000 + now.getNano() / 1_000;
@@ -142,8 +144,8 @@ public final class Timeline {
     return entry;
   }
 
-  /// Records a refused message. There can be many, so they stay out of the ring of important
-  /// packets.
+  /// Records a refused message. Refusals can be numerous, so they are kept out of the ring buffer
+  /// for important packets.
   public TimelineEntry refusedMessage(
       String clientId, @Nullable String username, String address, String topic, String reason) {
     TimelineEntry entry =
@@ -168,7 +170,7 @@ public final class Timeline {
         micros(), loop, clientId, username, address, Direction.NOTE, null, 0, 0, topic, text, null);
   }
 
-  /// Records a packet of a client that somebody watches.
+  /// Records a packet of a watched client.
   void watched(TimelineEntry entry) {
     if (on) {
       watched.add(entry.shortened());

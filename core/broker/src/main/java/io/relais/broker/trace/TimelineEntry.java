@@ -4,18 +4,18 @@ import io.relais.protocol.PacketType;
 import org.jspecify.annotations.Nullable;
 
 /// A packet or an event of a client. Does not contain passwords or authentication data. Immutable:
-/// do not change the payload.
+/// do not modify the payload.
 ///
-/// @param micros the time since 1970. It is different for all entries of a loop
+/// @param micros the time in microseconds since 1970, which is unique among the entries of a loop
 /// @param loop the index of the loop. Together with the time, it identifies the entry
-/// @param clientId empty if it was not known yet
-/// @param username the user name after the login; null: none, or not known yet
-/// @param type the type of the packet; null: an event
-/// @param bytes the size of the packet; 0: an event
-/// @param packetId 0: none
+/// @param clientId the client ID, or an empty string if it was not known yet
+/// @param username the user name after the login, or null if there is none or it was not known yet
+/// @param type the type of the packet, or null for an event
+/// @param bytes the size of the packet, or 0 for an event
+/// @param packetId the packet ID, or 0 if there is none
 /// @param topic the topic, if a PUBLISH contains it
-/// @param text describes the packet or event
-/// @param payload the beginning of the payload; null: not requested
+/// @param text a description of the packet or event
+/// @param payload the beginning of the payload, or null if no payload was requested
 public record TimelineEntry(
     long micros,
     int loop,

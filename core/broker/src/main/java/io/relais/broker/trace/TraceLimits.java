@@ -1,11 +1,12 @@
 package io.relais.broker.trace;
 
-/// How many past events a node remembers.
+/// How many past events a node keeps.
 ///
-/// @param controlPackets important packets of all clients, such as CONNECT and SUBSCRIBE, with
-///   their answers; the same number of packets of watched clients; 0: none
-/// @param messages messages and what happened to them; 0: none
-/// @param messagesPerSecond how many messages are recorded each second
+/// @param controlPackets the number of important packets of all clients, such as CONNECT and
+///   SUBSCRIBE and their responses. The same number of packets is also kept for watched clients. 0
+///   keeps none
+/// @param messages the number of traced messages, or 0 to keep none
+/// @param messagesPerSecond how many messages are recorded per second
 public record TraceLimits(int controlPackets, int messages, int messagesPerSecond) {
   public static final TraceLimits STANDARD = new TraceLimits(4_000, 1_000, 100);
 }

@@ -4,9 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The details of a recorded message.
 ///
-/// @param clientId the publisher, also for its will and its delayed messages; null: an operator or
-///   the broker
-/// @param packetId 0: none
+/// @param clientId the publisher's client ID, also for wills and delayed messages, or null if an
+///   operator or the broker published the message
+/// @param packetId the packet ID, or 0 if there is none
 public record TracedPublish(
     @Nullable String clientId,
     String topic,

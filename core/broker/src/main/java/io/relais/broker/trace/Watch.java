@@ -5,13 +5,14 @@ import java.net.SocketAddress;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Asks for all packets of some clients, connected or not, or for what happens to messages on some
-/// topics. One of the first four parameters selects them.
+/// A request to trace either all packets of certain clients, whether or not they are connected now,
+/// or what happens to the messages on certain topics. One of the first four parameters selects the
+/// clients or topics.
 ///
-/// @param filter the topics
-/// @param payloadBytesMax how much of each payload to record; 0: nothing
-/// @param told gets the entries, on the loops, so it must not wait. Payloads may be longer than
-///   requested
+/// @param filter a filter for the topics to watch
+/// @param payloadBytesMax how many bytes of each payload to record, or 0 for none
+/// @param told receives the entries. It is called on event loops, so it must not block. Payloads
+///   may be longer than requested
 public record Watch(
     @Nullable String clientId,
     @Nullable String username,

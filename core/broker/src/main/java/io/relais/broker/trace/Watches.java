@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /// All current watches.
 ///
-/// Owner: any thread may change them, under its lock. Changes replace an immutable array. Loops
-/// read it when a client connects, and check all their connections after a change.
+/// Owner: any thread may change the watches, under this object's lock. Each change replaces an
+/// immutable array. Loops read the array when a client connects, and check all their connections
+/// after a change.
 public final class Watches {
   public static final Watch[] NONE = {};
 

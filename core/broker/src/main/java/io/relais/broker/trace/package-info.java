@@ -1,5 +1,5 @@
-/// What operators learn of what happened: packets of clients ([io.relais.broker.trace.Timeline])
-/// and what became of messages ([io.relais.broker.trace.MessageTrace]).
+/// Tracing for operators: the packets of clients ([io.relais.broker.trace.Timeline]) and what
+/// happened to messages ([io.relais.broker.trace.MessageTrace]).
 @NullMarked
 package io.relais.broker.trace;
 

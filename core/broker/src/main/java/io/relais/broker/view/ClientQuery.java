@@ -4,12 +4,12 @@ import io.relais.broker.access.AddressRange;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// Selects clients; a value that is null selects all. The user and the address are known only of
-/// clients that are connected.
+/// Criteria for selecting clients. A null criterion matches all clients. The user name and the
+/// address are known only for connected clients.
 ///
 /// @param connected whether the client is connected
-/// @param username under which it authenticated
-/// @param address from which it connected
+/// @param username the user name that the client authenticated with
+/// @param address the address range that the client connected from
 public record ClientQuery(
     @Nullable Boolean connected, @Nullable String username, @Nullable AddressRange address) {
 

@@ -4,16 +4,18 @@ import io.relais.protocol.ProtocolVersion;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// A client at one moment. While it is not connected, only its stored session is known.
+/// A snapshot of a client's state. For an offline client, only its stored session is known.
 ///
-/// @param address null, like the version and the listener, if it is not connected
-/// @param node to which it is connected; null: none
-/// @param connectedAtMillis log time; 0: it is not connected
+/// @param address the client's address. The address, the version and the listener are null if the
+///   client is offline
+/// @param node the node that the client is connected to, or null if it is offline
+/// @param connectedAtMillis when the client connected, in log time, or 0 if it is offline
 /// @param persistent whether the session outlives the connection
-/// @param sessionExpirySeconds [io.relais.storage.Command#NEVER]: never
-/// @param queuedMessages waiting to be sent, without those in flight
-/// @param messagesPerSecond that it has published recently
-/// @param bytesPerSecond of their payloads
+/// @param sessionExpirySeconds the session expiry, or [io.relais.storage.Command#NEVER] if the
+///   session never expires
+/// @param queuedMessages the number of messages waiting to be sent, excluding messages in flight
+/// @param messagesPerSecond the rate at which the client has recently published messages
+/// @param bytesPerSecond the rate at which the client has recently published payload bytes
 public record ClientState(
     String clientId,
     @Nullable String username,

@@ -7,6 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /// The subscriptions of one client.
 ///
-/// @param client its identity; null: it is not connected, and only its id is known
+/// @param client the client's identity, or null if the client is offline and only its ID is known
 public record ClientSubscriptions(
     String clientId, @Nullable Client client, List<StoredSubscription> subscriptions) {}

@@ -1,7 +1,8 @@
 package io.relais.broker.view;
 
-/// A client has sent control characters, and the broker has allowed it.
+/// A case in which a client sent control characters and the broker allowed them.
 ///
-/// @param topic of the message or will. If it has none of them, a property has
-/// @param millis in log time
+/// @param topic the topic of the message or will. If the topic has no control characters, they were
+///   in a property
+/// @param millis when this happened, in log time
 public record ControlCharacterUse(String clientId, String topic, long millis) {}

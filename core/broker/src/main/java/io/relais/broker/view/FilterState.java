@@ -1,8 +1,9 @@
 package io.relais.broker.view;
 
-/// A filter that somebody subscribed to.
+/// A topic filter that has subscribers.
 ///
-/// @param filter with `$share/` and the group if it is shared; without `$exclusive/`
-/// @param subscribers sessions, including those of clients that are not connected
-/// @param kept how many of them outlive their connection
+/// @param filter the filter, including `$share/` and the group if it is shared, but without
+///   `$exclusive/`
+/// @param subscribers the number of subscribed sessions, including sessions of offline clients
+/// @param kept how many of these sessions outlive their connection
 public record FilterState(String filter, int subscribers, int kept) {}

@@ -1,8 +1,9 @@
 package io.relais.broker.view;
 
-/// Memory that connections hold for log-ins and packets that are not complete yet.
+/// The memory that connections hold for incomplete logins and packets, in bytes.
 ///
-/// @param strangers for clients that have not logged in
-/// @param senders for clients that have sent a part of a packet
-/// @param buffers for all input and output of connections, including the two above
+/// @param strangers memory for clients that have not logged in
+/// @param senders memory for clients that have sent part of a packet
+/// @param buffers memory for all input and output of connections, including `strangers` and
+///   `senders`
 public record HeldBytes(long strangers, long senders, long buffers) {}

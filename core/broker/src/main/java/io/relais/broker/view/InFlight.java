@@ -4,10 +4,13 @@ import org.jspecify.annotations.Nullable;
 
 /// A message that was sent to a client and is not fully acknowledged.
 ///
-/// @param sequence its number in the session; in a persistent session, also in the queue
-/// @param released at QoS 2: PUBREC has come, and PUBCOMP is missing
-/// @param topic its beginning; null: it is not kept, or is in the queue
-/// @param stuck whether the client seems to ignore it
+/// @param sequence the message's number in the session. In a persistent session, this is also its
+///   number in the queue
+/// @param released whether PUBREC has arrived for this QoS 2 message, so that only PUBCOMP is
+///   missing
+/// @param topic the beginning of the topic, or null if the topic was not kept or is only in the
+///   queue
+/// @param stuck whether the client seems to ignore the message
 public record InFlight(
     long sequence,
     int packetId,
@@ -16,7 +19,7 @@ public record InFlight(
     @Nullable String topic,
     int payloadBytes,
     boolean stuck) {
-  /// As in release 1.0.0.
+  /// The constructor of release 1.0.0, kept for compatibility.
   public InFlight(long sequence, int packetId, int qos, boolean released) {
     this(sequence, packetId, qos, released, null, 0, false);
   }

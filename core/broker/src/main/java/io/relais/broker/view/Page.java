@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// One page of a long list.
 ///
-/// @param next ask for the next page with this; null: this is the last page
+/// @param next the cursor for requesting the next page, or null if this is the last page
 public record Page<T>(List<T> items, @Nullable String next) {
   public Page {
     items = List.copyOf(items);

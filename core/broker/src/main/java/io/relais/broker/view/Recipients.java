@@ -4,11 +4,11 @@ import io.relais.protocol.SubscriptionFilter;
 import io.relais.storage.StoredSubscription;
 import java.util.List;
 
-/// Who would get a message on a topic.
+/// The subscribers that would get a message on a topic.
 ///
-/// @param sessions with their subscriptions that match, at most [#SESSIONS_MAX]
-/// @param sessionCount how many there are in all
-/// @param groups shared subscriptions; one member of each group gets the message
+/// @param sessions up to [#SESSIONS_MAX] sessions, with their matching subscriptions
+/// @param sessionCount the total number of matching sessions
+/// @param groups the matching shared subscriptions. One member of each group gets the message
 public record Recipients(
     List<Recipient> sessions, int sessionCount, List<SubscriptionFilter> groups) {
   public static final int SESSIONS_MAX = 100;

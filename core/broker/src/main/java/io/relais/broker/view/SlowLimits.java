@@ -2,11 +2,11 @@ package io.relais.broker.view;
 
 import java.time.Duration;
 
-/// Which subscribers operators see as slow.
+/// Defines which subscribers are reported to operators as slow.
 ///
-/// @param threshold the least latency that is slow; zero: nobody is watched
-/// @param count how many of the slowest are shown
-/// @param window how long a measurement counts
+/// @param threshold the lowest latency that counts as slow, or zero to disable detection
+/// @param count how many of the slowest subscribers are shown
+/// @param window how long a measurement remains valid
 public record SlowLimits(Duration threshold, int count, Duration window) {
   public static final int COUNT_MAX = 1_000;
 

@@ -2,16 +2,17 @@ package io.relais.broker.view;
 
 import org.jspecify.annotations.Nullable;
 
-/// A subscriber that was slow within the window.
+/// A subscriber that was slow within the time window.
 ///
-/// @param latencyMillis the longest time until a message was acknowledged, or at QoS 0 until it was
-///   written; 0: no message reached the threshold
-/// @param topic of that message
+/// @param latencyMillis the longest time until a message was acknowledged (at QoS 0, until it was
+///   written), or 0 if no message reached the threshold
+/// @param topic the topic of the slowest message
 /// @param times how often the threshold was reached
-/// @param waitingMessages without those in flight
-/// @param waitingInMemory how many of them are not in the store
-/// @param growth by how many messages the backlog grew in `growthMillis`; negative: it shrank
-/// @param atMillis log time of the last measurement
+/// @param waitingMessages the number of waiting messages, excluding messages in flight
+/// @param waitingInMemory how many of the waiting messages are in memory rather than in the store
+/// @param growth by how many messages the backlog grew in `growthMillis`, or a negative number if
+///   it shrank
+/// @param atMillis the log time of the last measurement
 public record SlowSubscriber(
     String clientId,
     long latencyMillis,
@@ -24,9 +25,10 @@ public record SlowSubscriber(
     long growthMillis,
     long atMillis) {
 
-  /// Corrects the count of the loop, which includes messages that the store has dropped since.
+  /// Returns a copy with a corrected number of waiting messages. The loop's count includes messages
+  /// that the store has since dropped.
   ///
-  /// @param messages that the store still holds
+  /// @param messages the number of messages that the store still holds
   public SlowSubscriber withStored(int messages) {
     long waiting = Math.min(waitingMessages, (long) waitingInMemory + messages);
     return new SlowSubscriber(
@@ -42,7 +44,7 @@ public record SlowSubscriber(
         atMillis);
   }
 
-  /// Messages per second.
+  /// Returns the growth of the backlog, in messages per second.
   public double growthPerSecond() {
     return growthMillis <= 0 ? 0 : growth * 1000.0 / growthMillis;
   }

@@ -1,4 +1,4 @@
-/// What operators see of clients, subscriptions and subscribers: plain values, taken at one moment.
+/// Snapshots of clients, subscriptions and subscribers, as plain values for operators.
 @NullMarked
 package io.relais.broker.view;
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class AuthenticationSourceTest {
   @Test
-  @SuppressWarnings("NullAway") // nobody looks at the client
+  @SuppressWarnings("NullAway") // the null client is never accessed
   void a_source_that_implements_neither_form_of_authenticate_lets_nobody_in() {
     AuthenticationSource unfinished = () -> "unfinished";
     List<Answer> answers = new ArrayList<>();

@@ -153,7 +153,7 @@ class BanListTest {
     }
   }
 
-  /// Spelled out.
+  /// A naive reference implementation of whether a ban applies to a client.
   private static boolean holds(Ban ban, Client client) {
     if (ban.untilMillis() <= NOW) {
       return false;

@@ -23,11 +23,11 @@ class ClientIdPatternTest {
     "lab-%u-*, lab-ann-1, ann, true",
     "*, whatever, ann, true",
     "*, whatever, , true",
-    // Who has no name may use nothing that is made of one.
+    // A client without a username matches no pattern that contains %u.
     "%u, '', , false",
     "%u*, bob, , false",
     "%u*, bob, '', false",
-    // A name is text.
+    // The username is matched literally.
     "%u, bob, *, false",
     "%u, *, *, true",
     "%u, %u, %u, true",

@@ -15,12 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Filters of rules against all short filters and topics there are, with the plain matcher as the
-/// judge.
+/// Tests rule filters against all short filters and topics, using the plain topic matcher as the
+/// reference.
 class FilterPatternTest {
   private static final List<String> FILTERS = all(List.of("a", "b", "$s", "+", "#"), 3);
 
-  // One letter more than filters have, so that a wildcard is more than all letters.
+  // Topics use one more letter than filters, so that a wildcard matches more than all the filters'
+  // letters together.
   private static final List<String> TOPICS = all(List.of("a", "b", "c", "$s"), 4);
 
   @Test
@@ -105,7 +106,7 @@ class FilterPatternTest {
         true);
   }
 
-  /// All filters or topics of up to so many of these levels.
+  /// Returns all filters or topics with up to `maxLevels` levels, each taken from `levels`.
   private static List<String> all(List<String> levels, int maxLevels) {
     List<String> result = new ArrayList<>();
     List<String> longest = List.of("");

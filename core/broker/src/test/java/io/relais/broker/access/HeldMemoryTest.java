@@ -82,7 +82,7 @@ class HeldMemoryTest {
     assertThat(memory.bytes()).isZero();
   }
 
-  /// Sends as it is told.
+  /// A holder whose received byte count is set by the test.
   private final class Sender implements HeldMemory.Holder {
     private final String name;
     private long received;

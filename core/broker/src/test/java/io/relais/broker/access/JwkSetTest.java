@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tokens of an issuer that publishes its keys over HTTP and changes them.
+/// Tests tokens from an issuer that publishes its keys over HTTP and rotates them.
 class JwkSetTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
@@ -107,7 +107,7 @@ class JwkSetTest {
                 .algorithm(JWSAlgorithm.PS256)
                 .keyID("ps256")
                 .build());
-    // OctetSequenceKey leaves itself out of a public set.
+    // Insert the secret key by hand, because a public key set omits an OctetSequenceKey.
     published =
         published.replace(
             "{\"keys\":[", "{\"keys\":[{\"kty\":\"oct\",\"k\":\"" + "A".repeat(43) + "\"},");

@@ -333,7 +333,7 @@ class JwtSourceTest {
 
   @Test
   void a_token_that_names_client_ids_is_taken_under_those_only() throws Exception {
-    JwtSource source = secret(builder -> builder.boundBy("cid")); // and the client is called c
+    JwtSource source = secret(builder -> builder.boundBy("cid")); // the client's ID is "c"
 
     for (Object named : List.of("c", "c*", List.of("b", "c"))) {
       assertThat(Tokens.ask(source, null, token(Tokens.claims().claim("cid", named))))

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What strangers can make a node hold and compute by logging in.
+/// Tests the limits on the memory and CPU time that unauthenticated clients can consume by logging
+/// in.
 class LoginFloodTest {
   private final Passwords passwords = new Passwords("test-", 2);
   private State state;
@@ -41,7 +42,7 @@ class LoginFloodTest {
     passwords.close();
   }
 
-  /// Asks a service that takes its time.
+  /// Simulates a slow service by leaving all requests pending.
   private static final class Slow implements AuthenticationSource {
     final List<Reply> asked = new ArrayList<>();
 
@@ -81,7 +82,7 @@ class LoginFloodTest {
     for (int i = 1; i < attempts; i++) {
       chain.authenticate(Tokens.clientAt("192.0.2.1"), "n".repeat(65_535), password, answers::add);
     }
-    assertThat(answers).isEmpty(); // all of it was given back
+    assertThat(answers).isEmpty(); // the whole budget was released
   }
 
   private static Answer busy() {
@@ -206,7 +207,7 @@ class LoginFloodTest {
     assertThat(knownUserChecks).isEqualTo(1);
     assertThat(unknownUserChecks).isEqualTo(1);
     assertThat(elsewhere).isEqualTo(new Answer.Accept("tom"));
-    assertThat(passwords.checks()).isEqualTo(2); // who gets in does not wait for a hash
+    assertThat(passwords.checks()).isEqualTo(2); // the successful login needed no hash
   }
 
   private static @Nullable ReasonCode reason(Answer answer) {

@@ -7,7 +7,7 @@ import io.relais.storage.Message;
 import io.relais.storage.QueueEntry;
 import java.util.List;
 
-/// For states in which nothing but users is of interest.
+/// Ignores all effects. Used by tests that need a state only for its users.
 public final class NoEffects implements Effects {
   @Override
   public void queued(String clientId, long epoch, QueueEntry entry) {}

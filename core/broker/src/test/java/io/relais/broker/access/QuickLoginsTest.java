@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Logins that need no slow hash, and why they do not help a guesser.
+/// Tests logins that need no slow hash, and checks that they do not make guessing passwords easier.
 class QuickLoginsTest {
   private final Passwords passwords = new Passwords("test-", 1);
   private final State state = State.open(new HeapTables(), new NoEffects(), restored -> {});
@@ -35,7 +35,7 @@ class QuickLoginsTest {
     assertThat(passwords.execute("another address", slowThreadIsFree::join)).isTrue();
   }
 
-  /// The client leaves when the answer is cancelled.
+  /// Starts a login. Cancelling the returned future simulates a client that disconnects.
   private CompletableFuture<Answer> send(String username, String password) {
     var answer = new CompletableFuture<Answer>();
     users.authenticate(
@@ -142,7 +142,7 @@ class QuickLoginsTest {
     users.limitWrongPasswords(1);
     occupySlowThread();
     CompletableFuture<Answer> first = send("ann", "secret");
-    assertThat(logIn("bob", quick.password())).isEqualTo(ReasonCode.SUCCESS); // behind it
+    assertThat(logIn("bob", quick.password())).isEqualTo(ReasonCode.SUCCESS); // queued after ann
 
     first.cancel(false);
     slowThreadIsFree.complete(true);

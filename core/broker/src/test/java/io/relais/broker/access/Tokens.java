@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Keys and tokens as an issuer makes them, and a client that shows one.
+/// Test helpers that create keys and tokens like an issuer, and present tokens like a client.
 final class Tokens {
   static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
 
@@ -58,7 +58,7 @@ final class Tokens {
         + "\n-----END PUBLIC KEY-----\n";
   }
 
-  /// Of ann, for an hour from [#NOW].
+  /// Returns claims for the user `ann` that expire one hour after [#NOW].
   static JWTClaimsSet.Builder claims() {
     return new JWTClaimsSet.Builder().subject("ann").expirationTime(at(3600));
   }
@@ -128,7 +128,7 @@ final class Tokens {
     return answer.get(20, TimeUnit.SECONDS);
   }
 
-  /// Why a source refuses this; null if it does not.
+  /// Returns the reason why the source refuses this password, or null if it does not refuse it.
   static @Nullable String refusal(AuthenticationSource source, String password) throws Exception {
     return ask(source, "any", password) instanceof Answer.Refuse refuse ? refuse.why() : null;
   }

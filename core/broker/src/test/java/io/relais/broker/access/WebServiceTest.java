@@ -113,7 +113,7 @@ class WebServiceTest {
     }
   }
 
-  /// Says the same to everybody, whatever they ask.
+  /// A server that sends the same response to every request.
   private static final class OneAnswer implements AutoCloseable {
     private final ServerSocket socket = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
     private final AtomicInteger asked = new AtomicInteger();
@@ -135,7 +135,7 @@ class WebServiceTest {
           }
         }
       } catch (IOException _) {
-        // closed
+        // the server socket was closed
       }
     }
 

@@ -6,7 +6,7 @@ import io.relais.storage.table.ByteReader;
 import org.junit.jupiter.api.Test;
 
 class FrameTest {
-  /// If this fails, read "Rolling upgrades" in CONTRIBUTING.md before you change it.
+  /// If this test fails, read "Rolling upgrades" in CONTRIBUTING.md before you change the test.
   @Test
   void kinds_keep_their_numbers() {
     assertThat(Frame.values())

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The barriers of two nodes. The test moves their clock and carries their frames.
+/// Tests the barriers of two nodes. The test advances their clock and delivers their frames.
 class LeaseTest {
   private final class Node implements Bus, Barrier.Duties {
     final ArrayDeque<byte[]> sent = new ArrayDeque<>();

@@ -34,7 +34,7 @@ class InboundTest {
   private static final Outcome FULL =
       new Outcome.Refused(ReasonCode.QUOTA_EXCEEDED, DropReason.STORE_FULL, "full");
 
-  /// Answers each question about a message later, when the test does.
+  /// Defers each publish decision until the test completes it.
   private static final class SlowPolicy implements Policy {
     final ArrayDeque<Consumer<Verdict>> questions = new ArrayDeque<>();
 
@@ -92,7 +92,7 @@ class InboundTest {
     var view = new PublishView();
     PacketDecoder.publish(version, Sender.CLIENT, bytes, 0, bytes.length, view);
     to.accept(view);
-    Arrays.fill(bytes, (byte) 0); // the loop reuses its input
+    Arrays.fill(bytes, (byte) 0); // the loop reuses its input buffer
   }
 
   private static Packet puback(int packetId, ReasonCode reason) {

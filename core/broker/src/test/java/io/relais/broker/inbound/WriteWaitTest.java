@@ -150,7 +150,7 @@ class WriteWaitTest {
     publishStored(1, "a");
     long waitedMillis = 0;
 
-    for (int write = 0; write < 6_000; write++) { // each takes 10 ms
+    for (int write = 0; write < 6_000; write++) { // each write takes 10 ms
       publish(0, false, "b");
       node.pass(10);
       if (isPaused()) {

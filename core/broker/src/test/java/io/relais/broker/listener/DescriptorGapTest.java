@@ -24,7 +24,7 @@ class DescriptorGapTest {
     assumeTrue(Epoll.isAvailable());
     List<SocketChannel> clients = new ArrayList<>();
     try (Trial trial = new Trial(Options.of(Transport.TCP))) {
-      // The clients get their descriptors first, so that those of the listener follow each other.
+      // Open the clients' sockets first, so that the listener's file descriptors are consecutive.
       while (clients.size() < CONNECTIONS) {
         clients.add(SocketChannel.open());
       }

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
-/// A real listener without sockets, whose handshakes get their bytes from a fuzz target.
+/// A real listener without sockets, whose handshakes read their input from a fuzz target.
 ///
 /// Owner: one thread.
 final class FuzzListener {
@@ -33,11 +33,12 @@ final class FuzzListener {
 
   private final Listener listener;
 
-  /// What a client has achieved.
+  /// The result of a connection attempt.
   ///
-  /// @param client its address, and whether it is secure; empty: MQTT has not begun
-  /// @param mqtt the bytes that reached the handler of the connection
-  /// @param answer the bytes that were sent to it
+  /// @param client the client's address and whether its connection is secure, or an empty string if
+  ///   MQTT has not begun
+  /// @param mqtt the bytes that reached the connection's handler
+  /// @param answer the bytes that were sent to the client
   record Outcome(String client, String mqtt, String answer) {}
 
   FuzzListener(Trial.Options options) throws IOException {
@@ -54,7 +55,7 @@ final class FuzzListener {
               new ListenerCounters(),
               new RefusalLog(false),
               () -> false);
-      listener.stopAccepting(); // handshakes need no thread of the listener
+      listener.stopAccepting(); // handshakes do not need the listener's thread
     } finally {
       group.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
     }
@@ -64,7 +65,8 @@ final class FuzzListener {
   ///
   /// @throws AssertionError if a handler has failed, or a buffer was not released
   Outcome connect(List<byte[]> pieces) {
-    // A handshake turns every exception into a refusal. Only its log tells them apart.
+    // A handshake turns every exception into a refusal, so only its log distinguishes a bug from a
+    // normal refusal.
     var log = (Logger) LoggerFactory.getLogger(Handshake.class);
     var lines = new ListAppender<ILoggingEvent>();
     Level level = log.getLevel();

@@ -4,7 +4,7 @@ import io.netty.buffer.Unpooled;
 import io.relais.protocol.FuzzTarget;
 import java.util.List;
 
-/// An input is the first record of a TLS client.
+/// Each input is the first TLS record that a client sends.
 class HelloFuzzTest implements FuzzTarget {
   private static final String UP_TO_EXTENSIONS = "\26\3\1\0\64\1\0\0\60\3\3<<32*r>>\0\0\2\23\1\1\0";
 

@@ -44,7 +44,7 @@ class ListenerTest {
         assertThat(started.active()).isTrue();
         assertThat(started.hasDeadline()).isFalse();
         assertThat(started.pipeline())
-            .filteredOn(name -> !name.equals("Beginning")) // removes itself right after
+            .filteredOn(name -> !name.equals("Beginning")) // removes itself immediately afterwards
             .containsExactly("Echo");
         assertThat(started.peer().address()).isEqualTo(client.socket().getLocalSocketAddress());
         assertThat(started.peer().secure()).isFalse();

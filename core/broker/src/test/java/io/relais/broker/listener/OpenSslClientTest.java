@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What `openssl s_client` gets from a listener, whichever engine serves it.
+/// Tests how a listener serves `openssl s_client`, whichever TLS engine handles the connection.
 @Tag("modules")
 class OpenSslClientTest {
   private static final String ECHO = "the echo has come";
@@ -109,7 +109,7 @@ class OpenSslClientTest {
   void the_key_of_a_ticket_is_dropped_after_days(int days, String expected) throws IOException {
     try (Trial trial = serve("EC", ClientCertificate.NONE)) {
       var identity = (TlsIdentity) Objects.requireNonNull(trial.listener().tls());
-      identity.close(); // it would go back to the real time
+      identity.close(); // stops the automatic rotation, which uses the real time
       identity.rotateTicketKeys(Instant.EPOCH);
       talk(trial, "-sess_out session");
 
@@ -166,7 +166,8 @@ class OpenSslClientTest {
     return new Trial(Options.of(Transport.TLS).withTls(settings));
   }
 
-  /// All that the client prints. It stays until its line has come back, and so the ticket too.
+  /// Runs the client and returns everything that it prints. The client stays connected until its
+  /// line has been echoed, by which time it also has the session ticket.
   private static String talk(Trial trial, String options) throws IOException {
     String command = "openssl s_client -connect 127.0.0.1:" + trial.port() + " " + options;
     Process client =
@@ -179,7 +180,8 @@ class OpenSslClientTest {
             .onExit()
             .orTimeout(20, TimeUnit.SECONDS)
             .exceptionally(_ -> client.destroyForcibly());
-    // A PrintWriter, because a client that is refused may have ended already.
+    // Use a PrintWriter, which ignores write errors, because a refused client may already have
+    // exited.
     try (var input = new PrintWriter(client.getOutputStream(), true, ISO_8859_1);
         BufferedReader output = client.inputReader(ISO_8859_1)) {
       input.println(ECHO);

@@ -12,8 +12,9 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/// An input is read as a file of certificates, and of a key. If it begins with `=LABEL=`, the rest
-/// is put into a block with this label, so that the search changes DER and not its Base64.
+/// Each input is parsed as a certificate file and as a key file. If it begins with `=LABEL=`, the
+/// rest is wrapped in a PEM block with that label, so that the fuzzer mutates the DER rather than
+/// its Base64 encoding.
 class PemFuzzTest implements FuzzTarget {
   private static final Path FILE = Path.of("fuzz.pem");
 
@@ -78,7 +79,7 @@ class PemFuzzTest implements FuzzTarget {
     void run() throws IOException;
   }
 
-  /// The parser's own error names the file.
+  /// Runs the parser, and ignores the parser's own errors, which start with the file name.
   private static void read(Reading reading) throws IOException {
     try {
       reading.run();

@@ -5,7 +5,8 @@ import io.relais.protocol.FuzzTarget;
 import java.io.IOException;
 import java.util.List;
 
-/// An input is all that a trusted proxy sends to a listener with `proxy-protocol`.
+/// Each input is the whole byte stream that a trusted proxy sends to a listener with
+/// `proxy-protocol`.
 class ProxyFuzzTest implements FuzzTarget {
   private static final String SIGNATURE = "\r\n\r\n\0\r\nQUIT\n";
   private static final String TCP4 = "\u00C0\0\2\1\12\0\0\1\u00C3P\7[";

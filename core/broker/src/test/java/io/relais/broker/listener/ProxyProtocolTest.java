@@ -28,7 +28,7 @@ class ProxyProtocolTest {
   private static final String V1 = "PROXY TCP4 203.0.113.7 127.0.0.1 54321 1883\r\n";
   private static final String V2_SIGNATURE = "0d0a0d0a000d0a515549540a";
 
-  /// 203.0.113.7:54321 to 127.0.0.1:1883
+  /// Source 203.0.113.7:54321 and destination 127.0.0.1:1883.
   private static final String V2_TCP4_ADDRESSES = "cb007107" + "7f000001" + "d431" + "075b";
 
   @TempDir Path directory;
@@ -65,7 +65,8 @@ class ProxyProtocolTest {
     }
   }
 
-  /// nginx writes its own address as the destination, whatever that of the client is like.
+  /// nginx writes its own address as the destination, even if the client's address belongs to
+  /// another address family.
   @ParameterizedTest
   @CsvSource({
     "TCP6 2001:db8::7 127.0.0.1 5000 1883, 2001:db8::7, 5000",
@@ -192,7 +193,7 @@ class ProxyProtocolTest {
   void a_socket_that_is_reset_amid_the_header_counts_as_one_that_left() throws IOException {
     try (Trial trial = new Trial(TRUSTING)) {
       try (Wire client = trial.connect()) {
-        client.send("PROXY TCP4 ").socket().setSoLinger(true, 0); // close() resets
+        client.send("PROXY TCP4 ").socket().setSoLinger(true, 0); // makes close() send a TCP reset
       }
 
       await().atMost(10, SECONDS).until(() -> trial.counters().get(Refusal.ABANDONED) == 1);

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/// Lists of revoked certificates, as clients with certificates meet them.
+/// Tests how certificate revocation lists affect clients with certificates.
 class RevocationListsTest {
   private final Instant tomorrow = Instant.now().plusSeconds(86_400);
   private final Instant yesterday = Instant.now().minusSeconds(86_400);
@@ -82,7 +82,7 @@ class RevocationListsTest {
   private boolean letsIn(Trial trial, SSLContext withSessions, String... versions) {
     try (Wire plain = trial.connect();
         Wire client = plain.secured(withSessions, versions)) {
-      return client.send("a").readText(1).equals("a"); // with 1.3 the client hears of it here
+      return client.send("a").readText(1).equals("a"); // with TLS 1.3, a rejection shows only here
     } catch (IOException _) {
       return false;
     }

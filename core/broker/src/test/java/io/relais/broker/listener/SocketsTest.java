@@ -31,7 +31,7 @@ class SocketsTest {
           new Bootstrap()
               .group(loops)
               .channel(EpollSocketChannel.class)
-              .option(ChannelOption.SO_SNDBUF, BUFFER_BYTES) // Linux doubles it
+              .option(ChannelOption.SO_SNDBUF, BUFFER_BYTES) // Linux doubles this value
               .handler(new ChannelInboundHandlerAdapter())
               .connect(server.getLocalSocketAddress())
               .sync()

@@ -156,7 +156,7 @@ class TlsListenerTest {
           assertThatThrownBy(
                   () -> {
                     Wire client = plain.secured(authority.sslContext(presented));
-                    client.send("a").read(1); // with 1.3 the client hears of it here
+                    client.send("a").read(1); // with TLS 1.3, the rejection shows only here
                   })
               .isInstanceOf(IOException.class);
         }
@@ -224,7 +224,7 @@ class TlsListenerTest {
           });
 
       for (Wire client : clients) {
-        assertThat(client.read(1)).containsExactly(0x16); // a record of the handshake
+        assertThat(client.read(1)).containsExactly(0x16); // a TLS handshake record
       }
       await().until(() -> trial.counters().get(Refusal.ABANDONED) == 1);
     } finally {

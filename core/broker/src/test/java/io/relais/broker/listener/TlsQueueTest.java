@@ -70,7 +70,7 @@ class TlsQueueTest {
     return () -> queue.compute(() -> null, _ -> answered.add(number));
   }
 
-  /// Twice, because scheduled tasks run last and can add others.
+  /// Runs the pending tasks twice, because scheduled tasks run last and can add further tasks.
   private void runLoop() {
     socket.runPendingTasks();
     socket.runPendingTasks();

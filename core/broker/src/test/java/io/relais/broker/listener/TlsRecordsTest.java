@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class TlsRecordsTest {
-  /// PUBLISH packets of these sizes, without meaningful contents.
+  /// Returns PUBLISH packets of these sizes, without meaningful contents.
   private static byte[] packets(int... sizes) {
     var all = new ByteArrayOutputStream();
     for (int size : sizes) {

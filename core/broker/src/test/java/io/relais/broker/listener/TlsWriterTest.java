@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class TlsWriterTest {
-  private static final int PACKET_BYTES = 1_500; // so that each packet needs a record
+  private static final int PACKET_BYTES = 1_500; // so that each packet needs its own record
   private static final int PACKETS = 5;
   private static final CertificateAuthority CA = new CertificateAuthority("test");
   private static final SSLContext CONTEXT = CA.sslContext(CA.issue("localhost", "EC"));
@@ -95,7 +95,7 @@ class TlsWriterTest {
     return engine;
   }
 
-  /// PUBLISH packets that differ from each other.
+  /// Returns PUBLISH packets that differ from each other.
   private static byte[] packets() {
     byte[] all = new byte[PACKETS * PACKET_BYTES];
     int remaining = PACKET_BYTES - 3;
@@ -135,7 +135,8 @@ class TlsWriterTest {
     return records;
   }
 
-  /// Passes on the output of both sides until there is none, which completes a handshake.
+  /// Forwards each side's output to the other side until none is left. This completes a pending
+  /// handshake.
   private void exchange() {
     while (!client.outboundMessages().isEmpty() || !server.outboundMessages().isEmpty()) {
       for (ByteBuf sent; (sent = client.readOutbound()) != null; ) {

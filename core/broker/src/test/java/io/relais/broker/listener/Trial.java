@@ -21,12 +21,12 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.Assertions;
 import org.jspecify.annotations.Nullable;
 
-/// A listener on a free port of loopback whose connections send back what they get, and the peers
-/// and pipelines that they saw when they began.
+/// A test listener on a free loopback port. Its connections echo their input, and record their peer
+/// and pipeline when they start.
 final class Trial implements AutoCloseable {
   static final long STRANGERS_BYTES_MAX = 1 << 20;
 
-  /// Settings under way; every `with` gives changed ones.
+  /// An immutable builder for listener settings. Each `with` method returns a modified copy.
   record Options(
       Transport transport,
       String bind,
@@ -143,7 +143,7 @@ final class Trial implements AutoCloseable {
     }
   }
 
-  /// What a connection saw when it began.
+  /// The state of a connection when it started.
   record Begun(Peer peer, boolean active, List<String> pipeline, boolean hasDeadline) {}
 
   private final EventLoopGroup loops;
@@ -203,7 +203,7 @@ final class Trial implements AutoCloseable {
       var _ = ctx.writeAndFlush(frames ? packet((ByteBuf) message) : message);
     }
 
-    /// A PUBLISH with these bytes: what goes through frames has to be whole packets.
+    /// Wraps the bytes in a PUBLISH packet, because WebSocket output must consist of whole packets.
     private static ByteBuf packet(ByteBuf bytes) {
       int left = bytes.readableBytes();
       ByteBuf header = Unpooled.buffer(5).writeByte(0x30);
@@ -240,7 +240,7 @@ final class Trial implements AutoCloseable {
     void run() throws IOException;
   }
 
-  /// What is done meanwhile comes to the loop at once.
+  /// Blocks the loop while `work` runs, so that the loop receives all resulting events at once.
   void whileTheLoopRests(Work work) throws IOException {
     CountDownLatch done = new CountDownLatch(1);
     loops.execute(

@@ -118,7 +118,7 @@ class WebSocketFramesTest {
     channel.finishAndReleaseAll();
   }
 
-  /// A PUBLISH of so many bytes in all.
+  /// Returns a PUBLISH packet with this total size.
   private static byte[] packet(int bytes) {
     byte[] packet = new byte[bytes];
     packet[0] = 0x30;

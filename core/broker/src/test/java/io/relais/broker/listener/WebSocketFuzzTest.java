@@ -7,8 +7,8 @@ import io.relais.protocol.FuzzTarget;
 import java.io.IOException;
 import java.util.List;
 
-/// An input is all that a client sends to a WebSocket listener. If it begins with `F`, that stands
-/// for a valid request, so that the search stays with the frames.
+/// Each input is the whole byte stream that a client sends to a WebSocket listener. A leading `F`
+/// stands for a valid upgrade request, so that the fuzzer concentrates on the frames.
 class WebSocketFuzzTest implements FuzzTarget {
   private static final String REQUEST =
       """
@@ -61,7 +61,8 @@ class WebSocketFuzzTest implements FuzzTarget {
         sent.getBytes(ISO_8859_1),
         pieces -> {
           FuzzListener.Outcome outcome = listener.connect(pieces);
-          // With several mistakes in a request, the pieces decide which one is seen first.
+          // If a request has several errors, which one is detected first depends on how the input
+          // is split.
           return outcome.client().isEmpty() ? "no upgrade" : outcome.toString();
         });
   }

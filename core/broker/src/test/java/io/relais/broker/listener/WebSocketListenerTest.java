@@ -49,7 +49,7 @@ class WebSocketListenerTest {
         + "\r\n";
   }
 
-  /// A masked frame with a length of up to 65535.
+  /// Returns a masked frame with a payload of up to 65535 bytes.
   static byte[] frame(int first, byte... payload) {
     byte[] mask = {0x11, (byte) 0xA2, 0x33, (byte) 0xF4};
     ByteArrayOutputStream frame = new ByteArrayOutputStream();
@@ -80,8 +80,8 @@ class WebSocketListenerTest {
     }
   }
 
-  /// Collects what the packets hold until the number of bytes asked for is there. Each packet is a
-  /// message of its own.
+  /// Collects the contents of the received packets until the expected number of bytes has arrived.
+  /// Each packet is a separate WebSocket message.
   private static final class Collector implements WebSocket.Listener {
     private final ByteArrayOutputStream packet = new ByteArrayOutputStream();
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
-/// A client's socket. All reads end after ten seconds.
+/// A test client's socket. Reads time out after ten seconds.
 record Wire(Socket socket) implements AutoCloseable {
   private static final int READ_MILLIS_MAX = 10_000;
 
@@ -26,7 +26,7 @@ record Wire(Socket socket) implements AutoCloseable {
     }
   }
 
-  /// From here on with TLS; the handshake is done when it returns.
+  /// Starts TLS on this socket, and returns after the handshake has completed.
   Wire secured(SSLContext context, String... versions) throws IOException {
     SSLSocket secure =
         (SSLSocket) context.getSocketFactory().createSocket(socket, "127.0.0.1", 0, true);
@@ -55,17 +55,17 @@ record Wire(Socket socket) implements AutoCloseable {
     return new String(read(bytes), StandardCharsets.ISO_8859_1);
   }
 
-  /// 1 if a byte came, 0 at an orderly end.
+  /// Reads one byte. Returns 1 if a byte arrived, or 0 at the end of the stream.
   int readToken() throws IOException {
     return socket.getInputStream().read() < 0 ? 0 : 1;
   }
 
-  /// Up to an orderly end; a reset is an exception.
+  /// Reads to the end of the stream. Throws if the connection is reset.
   String readToEnd() throws IOException {
     return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
   }
 
-  /// Up to the empty line.
+  /// Reads the HTTP status line and headers, up to the empty line.
   String readHttpHead() throws IOException {
     ByteArrayOutputStream head = new ByteArrayOutputStream();
     while (!head.toString(StandardCharsets.ISO_8859_1).endsWith("\r\n\r\n")) {

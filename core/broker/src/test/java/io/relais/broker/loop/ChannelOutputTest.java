@@ -9,7 +9,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// The channel has no plain socket, as with TLS and WebSocket.
+/// Tests output to a channel that gives no access to a plain socket, as with TLS and WebSocket.
 class ChannelOutputTest implements DirectMemory.Reader {
   private static final byte[] BYTES = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9};
 

@@ -13,7 +13,7 @@ class LargePayloadsTest {
   private final LargePayloads payloads = new LargePayloads();
   private final SharedBudget.Share budget = new SharedBudget(1 << 20).newShare();
 
-  /// Data that ends with its own CRC always has the same CRC.
+  /// Returns a payload that ends with its own CRC, so that all these payloads have the same CRC.
   private static byte[] payload(int number) {
     ByteBuffer payload = ByteBuffer.allocate(BYTES).order(ByteOrder.LITTLE_ENDIAN).putInt(number);
     return payload.putInt(BYTES - 4, (int) checksum(payload.array(), BYTES - 4)).array();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Several loops whose tasks the test runs.
+/// Simulates several loops, whose tasks the test runs.
 class MessageMemoryTest {
   private static final int BUDGET_BYTES = 8 << 20;
   private static final int MEBIBYTE = 1 << 20;

@@ -13,7 +13,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Payloads that are too large to leave within one turn.
+/// Tests payloads that are too large to be sent within one turn.
 class OutboxTest {
   private final OneLoop node = new OneLoop();
   private final OneLoop.Connected client = node.connect("c");

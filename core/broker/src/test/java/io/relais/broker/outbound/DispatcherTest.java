@@ -49,7 +49,7 @@ class DispatcherTest {
     settle();
   }
 
-  /// Runs the dispatcher until it has read all that it wants.
+  /// Runs the dispatcher until it has no more pending reads.
   private void settle() {
     node.runTasks();
     while (node.lane.hasReads()) {
@@ -58,7 +58,7 @@ class DispatcherTest {
     }
   }
 
-  /// The entries that the store has been asked to remove.
+  /// Returns the sequence numbers of the entries in the pending removal commands.
   private List<Long> removing() {
     return node.lane.commands().stream()
         .flatMapToLong(command -> Arrays.stream(((Command.RemoveShared) command).sequences()))
@@ -359,7 +359,7 @@ class DispatcherTest {
     assertThat(putBack()).containsExactly("a", "b");
   }
 
-  /// The store has added an entry to the named queue.
+  /// Simulates the store adding an entry to the named queue.
   private void offer(long sequence, String payload) throws MalformedPacket {
     node.dispatchers.offered(
         SubscriptionFilter.parse(NAMED), OneLoop.entry(sequence, OneLoop.message(payload, 1, 0)));
@@ -367,7 +367,8 @@ class DispatcherTest {
     node.runTasks();
   }
 
-  /// The front of the queue after the store has applied the pending commands.
+  /// Returns the payloads that the pending `PutBack` commands would place at the front of the
+  /// queue.
   private List<String> putBack() {
     List<String> front = new ArrayList<>();
     for (Command command : node.lane.commands()) {

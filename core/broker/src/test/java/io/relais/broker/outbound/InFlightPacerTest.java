@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Clients with an endless backlog, and at most 1,024 messages in flight.
+/// Simulates clients with an endless backlog and at most 1,024 messages in flight.
 class InFlightPacerTest {
   private record Flight(Window.Sent sent, long answerMillis) {}
 
@@ -38,8 +38,8 @@ class InFlightPacerTest {
     return sent;
   }
 
-  /// @param ackTime for the time at which a message is sent
-  /// @return the most messages in flight
+  /// @param ackTime maps the time at which a message is sent to the time of its acknowledgement
+  /// @return the maximum number of messages in flight
   private int run(long millis, LongUnaryOperator ackTime) {
     return run(millis, ackTime, Supply.ENDLESS);
   }
@@ -146,7 +146,8 @@ class InFlightPacerTest {
     assertThat(answersPerRoundTrip(2_000, work)).isGreaterThan(900);
   }
 
-  /// The average after a first quick answer and half a minute of running.
+  /// Returns the average number of acknowledgements per round trip, measured after one immediate
+  /// acknowledgement and half a minute of warm-up.
   private long answersPerRoundTrip(long roundTripMillis, LongUnaryOperator ackTime) {
     pace.onAnswer(send(), 0);
     run(30_000, ackTime);

@@ -234,7 +234,8 @@ class OutboundTest {
     }
   }
 
-  /// Paho answers PUBLISH at once, and gives the message to the application at PUBREL.
+  /// Paho responds to PUBLISH immediately, but passes the message to the application only at
+  /// PUBREL.
   @Test
   void at_qos_2_the_pace_follows_pubcomp() throws MalformedPacket {
     var client = connect(Properties.NONE);

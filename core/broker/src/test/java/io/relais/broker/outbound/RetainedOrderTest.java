@@ -21,8 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A subscriber with room for one unacknowledged message, so that QoS 0 overtakes QoS 1. Each test
-/// runs with a transient and a persistent session. A payload begins with its topic.
+/// Tests a subscriber with room for only one unacknowledged message, so that QoS 0 overtakes QoS 1.
+/// Each test runs with a transient and a persistent session. The first letter of each payload is
+/// its topic.
 @ParameterizedClass
 @ValueSource(booleans = {false, true})
 class RetainedOrderTest {
@@ -45,7 +46,7 @@ class RetainedOrderTest {
     return Message.of(payload.substring(0, 1), payload.getBytes(UTF_8), qos, retain);
   }
 
-  /// Subscribes while these retained messages exist with QoS 1.
+  /// Subscribes, as if these retained messages existed with QoS 1.
   private void subscribe(String... retained) throws MalformedPacket {
     var stored = new StoredSubscription(SubscriptionFilter.parse("#"), 1, false, false, 0, 0);
     if (client.session.isPersistent()) {
@@ -76,7 +77,7 @@ class RetainedOrderTest {
     }
   }
 
-  /// Acknowledges every message, and returns all that the client gets.
+  /// Acknowledges every message, and returns all payloads that the client receives.
   private List<String> acknowledgeAll() throws MalformedPacket {
     while (client.outbound.flow().inFlightMessages() > 0) {
       client.outbound.acks().onPuback(client.outbound.flow().inFlight(1).getFirst().packetId());

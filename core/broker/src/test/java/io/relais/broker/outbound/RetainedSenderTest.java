@@ -46,7 +46,7 @@ class RetainedSenderTest {
     return subscriptions;
   }
 
-  /// Each payload is the name of its topic.
+  /// Stores `count` retained messages, each with its topic as the payload, and returns the topics.
   private List<String> retain(String prefix, int count, int qos) {
     List<String> topics =
         IntStream.range(0, count).mapToObj(i -> prefix + "/%04d".formatted(i)).toList();

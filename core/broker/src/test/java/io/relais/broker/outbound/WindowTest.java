@@ -66,7 +66,7 @@ class WindowTest {
     window.end();
     assertThat(budgets.hasWindowRoom()).isTrue();
 
-    window.free(sent); // the answer of the store comes later
+    window.free(sent); // the store's response arrives after the window has ended
     send(1);
     assertThat(budgets.hasWindowRoom()).isFalse();
   }

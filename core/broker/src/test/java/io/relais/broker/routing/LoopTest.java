@@ -28,9 +28,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Two loops that go on after an internal error. The test runs their tasks.
+/// Tests that two loops keep running after an internal error. The test runs their tasks.
 class LoopTest {
-  /// Fails once, and counts what it is given afterwards.
+  /// A bus that fails on the first send, and counts the later sends.
   private static final class FailingBus implements Bus {
     boolean hasFailed;
     int sent;

@@ -13,7 +13,7 @@ class LocalClientsTest {
     var isFlushed = new AtomicBoolean();
     loop.localClients(isDrained).flush(() -> isFlushed.set(true));
     loop.runTasks();
-    loop.runTasks(); // the tasks that the scheduled ones have added
+    loop.runTasks(); // runs the tasks that the scheduled tasks added
     return isFlushed.get();
   }
 

@@ -14,7 +14,8 @@ class RecheckQueueTest {
   private final ArrayDeque<Consumer<Boolean>> inFlight = new ArrayDeque<>();
   private int started;
 
-  /// @param needsService false: the client has nothing to check
+  /// @param needsService whether the client's check needs a request to the service. If false, the
+  ///   check finishes immediately
   private void addClient(boolean needsService) {
     queue.add(
         done -> {

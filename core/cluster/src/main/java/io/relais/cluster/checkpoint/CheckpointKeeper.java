@@ -15,15 +15,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes the checkpoints of a running node, and fetches one if the node is too far behind. Writing
-/// and syncing take place on a thread of its own. The applier only links the files.
+/// Creates the checkpoints of a running node, and fetches a checkpoint from another node if this
+/// node is too far behind. Writing and syncing happen on a separate thread. The applier only links
+/// the files.
 ///
 /// Owner: the applier, unless a method says otherwise.
 public final class CheckpointKeeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointKeeper.class);
 
-  /// A checkpoint is due after this many bytes of entries, or after this time if there was an
-  /// entry.
+  /// A checkpoint is due after this many bytes of log entries, or after [#DUE_NANOS] if at least
+  /// one entry was applied.
   private static final long DUE_BYTES = 256 << 20;
 
   private static final long DUE_NANOS = TimeUnit.MINUTES.toNanos(2);
@@ -38,7 +39,7 @@ public final class CheckpointKeeper implements AutoCloseable {
   private final Runnable wake;
   private final ExecutorService thread;
   private final AtomicBoolean isMaking = new AtomicBoolean();
-  private volatile boolean isPrepared; // the applier links the files next
+  private volatile boolean isPrepared; // ready for the applier to link the files
   private volatile @Nullable Exception failure;
   private volatile boolean hasFetched;
   private boolean closed; // guarded by this
@@ -46,8 +47,8 @@ public final class CheckpointKeeper implements AutoCloseable {
   private long madeNanos;
   private int renewals;
 
-  /// @param wake lets the applier call [#poll] soon
-  /// @param thread is closed with this
+  /// @param wake makes the applier call [#poll] soon
+  /// @param thread the executor for writing and syncing, which [#close] shuts down
   public CheckpointKeeper(
       CheckpointStorage checkpoints,
       Supplier<Map<String, Presence>> others,
@@ -65,7 +66,7 @@ public final class CheckpointKeeper implements AutoCloseable {
     this.thread = thread;
   }
 
-  /// Any thread.
+  /// Returns the position of the newest checkpoint. May be called from any thread.
   public Position newest() {
     return checkpoints.newest();
   }
@@ -78,18 +79,19 @@ public final class CheckpointKeeper implements AutoCloseable {
     bytes = DUE_BYTES;
   }
 
-  /// Compaction has removed deleted data from the tables, but the checkpoints and the log still
-  /// contain that data. It takes two new checkpoints to replace both.
+  /// Requests two new checkpoints after a compaction. The compaction has removed deleted data from
+  /// the tables, but the checkpoints and the log still contain that data. It takes two new
+  /// checkpoints to replace both.
   public void renewAll() {
     renewals = 2;
   }
 
-  /// Whether a checkpoint is wanted although the log has no entry after the last one.
+  /// Whether a checkpoint has been requested, but cannot be created until the log has a new entry.
   public boolean needsEntry() {
     return renewals > 0 && bytes == 0;
   }
 
-  /// True once for each checkpoint that is due.
+  /// Returns true once for each checkpoint that is due.
   public boolean takeDue() {
     long dueNanos = renewals > 0 ? RENEWAL_NANOS : DUE_NANOS;
     boolean isDue = bytes >= DUE_BYTES || bytes > 0 && clock.nanos() - madeNanos >= dueNanos;
@@ -102,10 +104,11 @@ public final class CheckpointKeeper implements AutoCloseable {
     return true;
   }
 
-  /// Begins a checkpoint. Any thread, without waiting.
+  /// Begins a checkpoint. May be called from any thread, and does not block.
   ///
-  /// @param isDiskFull the log is then shortened even if another node still needs it
-  /// @return the log may delete the entries up to this one
+  /// @param isDiskFull if true, the log may be truncated even if another node still needs its
+  ///   entries
+  /// @return the position up to which the log may delete entries
   public synchronized Position begin(boolean isDiskFull) {
     Position newest = checkpoints.newest();
     if (closed) {
@@ -128,9 +131,9 @@ public final class CheckpointKeeper implements AutoCloseable {
     }
   }
 
-  /// Called between two entries.
+  /// Continues a pending checkpoint. The applier calls this between two entries.
   ///
-  /// @throws StoreException if a checkpoint cannot be made
+  /// @throws StoreException if a checkpoint cannot be created
   public void poll(Position last) {
     if (isPrepared) {
       isPrepared = false;
@@ -164,13 +167,14 @@ public final class CheckpointKeeper implements AutoCloseable {
     }
   }
 
-  /// Downloads a checkpoint, from another node than the leader if the leader's copy is damaged. The
-  /// next opening of the state uses it. The log calls this until it succeeds. Any thread.
+  /// Downloads a checkpoint from the leader, or from another node if the leader's copy is damaged.
+  /// The checkpoint is used when the state is next opened. The log calls this method repeatedly
+  /// until the download succeeds. May be called from any thread.
   public void fetch(String leader) throws IOException {
     String from = hasFetched ? null : sources.choose(leader, others.get());
     String name = from == null ? "" : download(from, from.equals(leader));
     if (!name.isEmpty()) {
-      synchronized (this) { // the log must not take it for one of this node
+      synchronized (this) { // the log must not mistake the download for a local checkpoint
         closed = true;
       }
       checkpoints.accept(name);
@@ -194,12 +198,12 @@ public final class CheckpointKeeper implements AutoCloseable {
     }
   }
 
-  /// Any thread.
+  /// Whether a checkpoint has been downloaded. May be called from any thread.
   public boolean hasFetched() {
     return hasFetched;
   }
 
-  /// Waits for a checkpoint that is almost finished.
+  /// Stops creating checkpoints, and waits for any checkpoint that is almost finished.
   @Override
   public void close() {
     synchronized (this) {

@@ -5,11 +5,11 @@ import io.relais.storage.table.StoreException;
 import io.relais.storage.table.Tables;
 import java.io.IOException;
 
-/// The checkpoints of a node, and its means to copy one from another node.
+/// Stores the checkpoints of a node, and downloads checkpoints from other nodes.
 ///
 /// Owner: any thread.
 public interface CheckpointStorage {
-  /// A downloaded checkpoint has failed its verification. Its source has been told.
+  /// Thrown if a downloaded checkpoint fails verification. The node that sent it has been notified.
   final class DamagedCopyException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -18,7 +18,7 @@ public interface CheckpointStorage {
     }
   }
 
-  /// Returns [Position#NONE] if there is none.
+  /// Returns the position of the newest checkpoint, or [Position#NONE] if there is no checkpoint.
   Position newest();
 
   /// Copies the tables, which must not change meanwhile. This is quick.
@@ -26,7 +26,7 @@ public interface CheckpointStorage {
 
   /// Makes the copy from [#begin] durable.
   ///
-  /// @param at the last entry that it contains
+  /// @param at the last log entry that the copy contains
   void finish(Position at) throws IOException;
 
   /// Whether another node needs the entries after an older checkpoint.
@@ -37,10 +37,11 @@ public interface CheckpointStorage {
 
   /// Downloads and verifies the newest checkpoint of another node.
   ///
-  /// @return its name, or an empty string if that node has none after this position
+  /// @return the name of the checkpoint, or an empty string if the other node has no checkpoint
+  ///   newer than `after`
   /// @throws DamagedCopyException if the verification fails
   String download(String from, Position after) throws IOException;
 
-  /// Makes the download the checkpoint that the next opening of the state uses.
+  /// Accepts the downloaded checkpoint, so that it is used when the state is next opened.
   void accept(String name) throws IOException;
 }

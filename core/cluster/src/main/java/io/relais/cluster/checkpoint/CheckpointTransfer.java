@@ -23,11 +23,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends checkpoints to other nodes, and downloads theirs. The sender keeps the checkpoint and the
-/// log after it for [#KEPT] beyond a transfer. So a broken download continues where it ended, and
-/// the other node can catch up afterwards, however long the download took.
+/// Sends checkpoints to other nodes, and downloads checkpoints from them. After a transfer ends,
+/// the sender keeps the checkpoint and the log entries after it for [#KEPT]. This lets an
+/// interrupted download resume, and lets the receiver catch up afterwards, however long the
+/// download took.
 ///
-/// Owner: its monitor guards the offers. One thread at a time downloads.
+/// Owner: its monitor guards the offers. Only one thread downloads at a time.
 public final class CheckpointTransfer implements CheckpointStorage {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointTransfer.class);
   private static final String KIND = "checkpoint";
@@ -51,8 +52,8 @@ public final class CheckpointTransfer implements CheckpointStorage {
   private final Checkpoints checkpoints;
   private final Transfers transfers;
   private final StoreHealth health;
-  private final Map<String, Offer> offers = new HashMap<>(); // by node
-  private String downloading = ""; // the ID of the offer
+  private final Map<String, Offer> offers = new HashMap<>(); // keyed by node name
+  private String downloading = ""; // the ID of the offer being downloaded
 
   public CheckpointTransfer(
       Checkpoints checkpoints, Transfers transfers, StoreHealth health, Clock clock) {
@@ -96,7 +97,8 @@ public final class CheckpointTransfer implements CheckpointStorage {
     return sizes;
   }
 
-  /// @param resumedId the ID of the offer that `present` is about
+  /// @param resumedId the ID of the offer whose download the receiver wants to resume
+  /// @param present the sizes of that offer's files that the receiver already has
   private void send(
       String to, String resumedId, Map<String, Long> present, boolean sendsId, DataOutputStream out)
       throws IOException {
@@ -136,7 +138,7 @@ public final class CheckpointTransfer implements CheckpointStorage {
       earlier = offers.put(to, offer);
     }
     if (earlier != null) {
-      checkpoints.release(earlier.folder); // its reader, if any, has lost its connection
+      checkpoints.release(earlier.folder); // any transfer of the old offer has lost its connection
     }
     return offer;
   }
@@ -146,7 +148,8 @@ public final class CheckpointTransfer implements CheckpointStorage {
     offer.endedNanos = clock.nanos();
   }
 
-  /// Verifies the offer here too, because the damage may have happened on the other node.
+  /// Verifies the rejected offer locally, because the damage may have happened on the receiving
+  /// node.
   private void onRejected(String by) throws IOException {
     Offer offer;
     synchronized (this) {
@@ -192,8 +195,8 @@ public final class CheckpointTransfer implements CheckpointStorage {
 
   // ---- downloading
 
-  /// Fills [Checkpoints#download] with the newest checkpoint of another node. After a failure, the
-  /// next call continues.
+  /// Downloads the newest checkpoint of another node into [Checkpoints#download]. After a failure,
+  /// the next call resumes the download.
   @Override
   public String download(String from, Position after) throws IOException {
     Path into = checkpoints.download();
@@ -210,7 +213,8 @@ public final class CheckpointTransfer implements CheckpointStorage {
     }
   }
 
-  /// A node of an older version ignores this.
+  /// Notifies the source that its checkpoint is damaged. Nodes of older versions ignore the
+  /// request.
   private void reject(String source) {
     try {
       transfers.ask(source, REJECTION, (unused, unused2) -> true);

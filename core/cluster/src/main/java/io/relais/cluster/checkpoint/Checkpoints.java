@@ -14,14 +14,15 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Copies of a node's tables, each made after a certain entry of the log. The log continues after
-/// the newest one, and other nodes download it. A node also starts from it if its own tables end at
-/// an unknown place, as after a power cut.
+/// Copies of a node's tables, each taken after a specific log entry. The log continues after the
+/// newest checkpoint, and other nodes download that checkpoint. A node also starts from it if the
+/// log position of its own tables is unknown, for example after a power cut.
 ///
-/// Two checkpoints are kept, so there is always one while the next is being created. Each is a
-/// folder, named after the entry.
+/// Two checkpoints are kept, so one always exists while the next is being created. Each checkpoint
+/// is a folder that is named after its log entry.
 ///
-/// Owner: any thread. The lock of this object protects the folder. [#newest] does not wait for it.
+/// Owner: any thread. The lock of this object protects the folder. [#newest] does not take the
+/// lock.
 public final class Checkpoints {
   private static final int KEPT = 2;
   private static final String DOWNLOADED = ".downloaded";
@@ -33,7 +34,7 @@ public final class Checkpoints {
   private final Path download;
   private volatile Position newest = Position.NONE;
 
-  /// Deletes what an earlier process has left incomplete.
+  /// Deletes any incomplete checkpoints that an earlier process has left behind.
   public Checkpoints(Path folder, TableEngine engine) throws IOException {
     this.engine = engine;
     this.folder = folder;
@@ -47,7 +48,7 @@ public final class Checkpoints {
     noteNewest();
   }
 
-  /// Returns [Position#NONE] if there is none.
+  /// Returns the position of the newest checkpoint, or [Position#NONE] if there is no checkpoint.
   public Position newest() {
     return newest;
   }
@@ -61,7 +62,7 @@ public final class Checkpoints {
     return all().reversed().stream().map(checkpoint -> position(checkpoint)).toList();
   }
 
-  /// Makes this checkpoint the newest one.
+  /// Deletes all checkpoints that are newer than the given one.
   public synchronized void deleteAfter(Position newestToKeep) throws IOException {
     for (Path checkpoint : all().reversed()) {
       if (position(checkpoint).equals(newestToKeep)) {
@@ -71,7 +72,8 @@ public final class Checkpoints {
     }
   }
 
-  /// Renames it first, so that a crash cannot leave half a checkpoint.
+  /// Deletes a checkpoint. Renames the folder first, so that a crash cannot leave a partial
+  /// checkpoint.
   private void delete(Path checkpoint) throws IOException {
     Path doomed = Files.createTempDirectory(held, "old").resolve("checkpoint");
     Files.move(checkpoint, doomed, StandardCopyOption.ATOMIC_MOVE);
@@ -87,18 +89,20 @@ public final class Checkpoints {
     finish(at);
   }
 
-  /// The quick part of [#make], during which the tables must not change. Only one at a time.
+  /// Performs the quick first part of [#make], during which the tables must not change. Only one
+  /// checkpoint may be in progress at a time.
   void begin(Tables tables) throws IOException {
     DataDirectory.delete(unfinished);
     tables.checkpoint(unfinished);
   }
 
-  /// The rest.
+  /// Performs the second part of [#make], which makes the copy from [#begin] durable.
   void finish(Position at) throws IOException {
     finish(unfinished, path(at));
   }
 
-  /// The folder for a checkpoint that is downloaded. Call [#accept] when it is complete.
+  /// Returns the folder to download a checkpoint into. Call [#accept] when the download is
+  /// complete.
   Path download() {
     return download;
   }
@@ -108,13 +112,14 @@ public final class Checkpoints {
     engine.verify(checkpoint);
   }
 
-  /// Completes a downloaded checkpoint. Before it is used, the log must be emptied, because the
-  /// entries between its end and the checkpoint are missing. See [#useDownloaded].
+  /// Completes a downloaded checkpoint. The log must be emptied before the checkpoint is used,
+  /// because the entries between the end of the log and the checkpoint are missing. See
+  /// [#useDownloaded].
   ///
-  /// @param name as [#hold] has returned it on the other node
+  /// @param name the name of the folder that [#hold] returned on the other node
   public synchronized void accept(String name) throws IOException {
     Path to = folder.resolve(name + DOWNLOADED);
-    position(to); // a wrong name ends here
+    position(to); // throws if the name is invalid
     DataDirectory.delete(to);
     finish(download, to);
   }
@@ -124,7 +129,8 @@ public final class Checkpoints {
     return !all.isEmpty() && all.getLast().toString().endsWith(DOWNLOADED);
   }
 
-  /// The log has been emptied, so the newest checkpoint is like one of this node.
+  /// Turns the downloaded checkpoint into an ordinary one. Call this after the log has been
+  /// emptied.
   public synchronized void useDownloaded() throws IOException {
     Path newest = all().getLast();
     Files.move(newest, path(position(newest)), StandardCopyOption.ATOMIC_MOVE);
@@ -155,7 +161,7 @@ public final class Checkpoints {
     }
   }
 
-  /// Null if there is no checkpoint.
+  /// Returns the folder of the newest checkpoint, or null if there is no checkpoint.
   public synchronized @Nullable Path newestFolder() {
     List<Path> all = all();
     return all.isEmpty() ? null : all.getLast();
@@ -172,9 +178,9 @@ public final class Checkpoints {
     }
   }
 
-  /// Keeps the newest checkpoint until [#release], so that somebody can read its files.
+  /// Keeps a copy of the newest checkpoint until [#release], so that the caller can read its files.
   ///
-  /// @return null if there is none
+  /// @return the folder of the copy, or null if there is no checkpoint
   synchronized @Nullable Path hold() throws IOException {
     List<Path> all = all();
     if (all.isEmpty()) {
@@ -201,7 +207,7 @@ public final class Checkpoints {
     }
   }
 
-  /// The names have the same order as the positions.
+  /// Returns the folder for a position. The folder names sort in the same order as the positions.
   private Path path(Position at) {
     return folder.resolve("%019d-%d".formatted(at.index(), at.term()));
   }
@@ -210,7 +216,9 @@ public final class Checkpoints {
     return position(checkpoint.getFileName().toString());
   }
 
-  /// @param folderName as [#hold] has returned it
+  /// Parses the position in a checkpoint's name.
+  ///
+  /// @param folderName the name of the folder that [#hold] returned
   public static Position position(String folderName) {
     String name = folderName.replace(DOWNLOADED, "");
     int dash = name.indexOf('-');

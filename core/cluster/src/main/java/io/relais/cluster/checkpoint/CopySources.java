@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the node from which this node copies a checkpoint. The leader comes first, because it
-/// keeps its log for the copy. A node whose copy was unusable is left out for a while.
+/// Chooses the node from which this node copies a checkpoint. The leader is preferred, because it
+/// retains its log during the copy. A node whose copy was unusable is excluded for a while.
 ///
 /// Owner: its monitor.
 final class CopySources {
@@ -35,7 +35,7 @@ final class CopySources {
             .map(Presence::node)
             .sorted()
             .collect(Collectors.toCollection(ArrayList::new));
-    // The damage may be in a file that the checkpoint does not have.
+    // A damaged leader is still tried last, because the damaged file may not be in its checkpoint.
     candidates.add(isLeaderDamaged ? candidates.size() : 0, leader);
     candidates.removeAll(unusableNanos.keySet());
     return candidates.isEmpty() ? null : candidates.getFirst();

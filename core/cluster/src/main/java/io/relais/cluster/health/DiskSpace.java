@@ -10,9 +10,9 @@ import io.relais.storage.table.Tables;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a part of the disk free. If less is free, the broker refuses messages until there is a
-/// quarter more than the reserve. So acknowledgements and deletions always have room, and no write
-/// fails because the disk is full.
+/// Keeps a reserve of free disk space. If free space falls below the reserve, the broker refuses
+/// messages until free space exceeds the reserve by a quarter. This leaves room for
+/// acknowledgements and deletions, so no write fails because the disk is full.
 ///
 /// Owner: the applier. Any thread may call [#isFull] and [#spareBytes].
 public final class DiskSpace {
@@ -28,8 +28,8 @@ public final class DiskSpace {
 
   private final Tables tables;
   private final long reserveBytes;
-  private volatile long usable; // as of the last look
-  private long taken; // since then
+  private volatile long usable; // free bytes at the last check
+  private long taken; // bytes submitted since the last check
   private long lookedAt = -CHECK_INTERVAL_MILLIS; // the log time of an empty node begins at 0
   private long reclaimedAt;
   private volatile boolean full;
@@ -40,21 +40,21 @@ public final class DiskSpace {
     poll(0, true);
   }
 
-  /// Any thread.
+  /// May be called from any thread.
   public boolean isFull() {
     return full;
   }
 
-  /// What is free beyond the reserve. Any thread.
+  /// Returns the free bytes in excess of the reserve. May be called from any thread.
   public long spareBytes() {
     return Math.max(0, usable - reserveBytes);
   }
 
-  /// Counts what a command stores, and says whether there is room for it. If a disk is nearly full,
-  /// only messages are refused.
+  /// Counts the bytes that a command stores, and returns whether there is room for them. If a disk
+  /// is nearly full, only messages are refused.
   ///
-  /// @param isFullElsewhere whether the disk of another node is nearly full. All nodes store the
-  ///   same messages
+  /// @param isFullElsewhere whether the disk of another node is nearly full, which matters because
+  ///   all nodes store the same messages
   public boolean hasRoomFor(Submission submission, boolean isFullElsewhere) {
     int bytes = submission.bytes();
     if (bytes == 0) {
@@ -81,14 +81,15 @@ public final class DiskSpace {
     return !full;
   }
 
-  /// Wills may use half of the reserve, because clients that connect to empty their queues have
-  /// wills too. So may Sparkplug births, because all later data of their device depends on them.
+  /// Counts a will or a Sparkplug birth, and returns whether it fits. Both may use half of the
+  /// reserve: wills because clients that connect to drain their queues have wills too, and births
+  /// because all later data of their device depends on them.
   private boolean takesWill(int bytes) {
     taken += bytes;
     return usable - taken >= reserveBytes / 2;
   }
 
-  /// Called between batches. Checks the disk from time to time.
+  /// Checks the free disk space periodically. Called between batches.
   public void poll(long nowMillis) {
     poll(nowMillis, usable - 2 * taken < reserveBytes && taken > 0);
   }

@@ -14,18 +14,18 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when this node must stop for the good of its cluster: it is a clone, it has applied
-/// another log than the majority, it was removed, its log has closed, or its store is damaged and
-/// can be repaired.
+/// Decides when this node must stop to protect its cluster. That is the case if the node is a
+/// clone, has applied a different log than the majority, or was removed, if its log has closed, or
+/// if its store is damaged and can be repaired.
 ///
-/// Owner: the thread that starts the node, and afterwards the thread `relais-health`.
+/// Owner: the thread that starts the node, and afterwards the `relais-health` thread.
 public final class HealthMonitor {
-  /// The node runs this much longer, so that the others learn why it stops. A removed node may also
-  /// have to answer the request that removed it.
+  /// How long the node keeps running after it has decided to stop, so that the other nodes learn
+  /// the reason. A removed node may also have to respond to the request that removed it.
   static final Duration REMOVAL_GRACE_PERIOD = Duration.ofMillis(1_200);
 
-  /// A log also closes when its node is removed or gives up its vote. The node learns that
-  /// meanwhile.
+  /// How long the node waits before it stops because of a closed log. A log also closes when its
+  /// node is removed or gives up its vote, and the wait gives the node time to find that out.
   static final Duration CLOSED_LOG_GRACE_PERIOD = Duration.ofSeconds(5);
 
   private final Path data;
@@ -42,11 +42,13 @@ public final class HealthMonitor {
     this.clock = clock;
   }
 
-  /// Whether the node will stop shortly, and so must not continue with its start.
+  /// Whether the node will stop shortly, and therefore must not continue starting up.
   public boolean isStopping() {
     return reason != null;
   }
 
+  /// Records whether the log has closed itself.
+  ///
   /// @param closedBecause see [io.relais.cluster.log.ReplicatedLog#closeReason]
   public void onLog(@Nullable String closedBecause) {
     if (closeReason == null) {
@@ -55,10 +57,10 @@ public final class HealthMonitor {
     closeReason = closedBecause;
   }
 
-  /// @param voters the members that have a vote in the log now
+  /// @param voters the members that currently have a vote in the log
   /// @param original see [AddressClaims#original]
   /// @param damage see [StoreHealth#failure]
-  /// @throws IOException why the node must stop now
+  /// @throws IOException if the node must stop now. The message gives the reason
   public void step(
       Presence self,
       Majority cluster,
@@ -86,7 +88,8 @@ public final class HealthMonitor {
       return new NodeRemovedException(data);
     }
     if (original != null) {
-      // Stored, because a supervisor would start the clone again until the real node is down.
+      // Persist the phase, because a supervisor would restart the clone until the real node is
+      // down.
       members.enter(Membership.Phase.CLONE);
       return new IOException(
           "The node '%s' is still running at %s. %s"

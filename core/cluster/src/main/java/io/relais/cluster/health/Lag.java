@@ -2,16 +2,16 @@ package io.relais.cluster.health;
 
 import java.time.Duration;
 
-/// Tells whether this node applies the log in time. It notes how far the cluster is, and waits for
-/// this node to get there.
+/// Detects whether this node applies the log too slowly. It takes the cluster's newest index as a
+/// target, and measures how long this node needs to reach it.
 ///
-/// Owner: its monitor. It must be asked about every second.
+/// Owner: its monitor. [#isBehind] must be called about once per second.
 public final class Lag {
   static final Duration MAX = Duration.ofSeconds(5);
 
   private long target = -1;
   private long sinceNanos;
-  private boolean missed; // the target, as seen after its time
+  private boolean missed; // the target was still not reached after its deadline
   private boolean wasLate;
 
   /// @param applied the index of the last entry that this node has applied

@@ -7,14 +7,14 @@ import java.time.Duration;
 ///
 /// Owner: the applier.
 public final class LeaderLoss {
-  /// A transfer that takes longer has failed.
+  /// A leadership transfer that takes longer than this has failed.
   static final Duration GRACE = Duration.ofSeconds(3);
 
   private boolean hadLeader;
   private boolean isWarningPending;
   private long lostNanos;
 
-  /// True once for each loss that outlasts [#GRACE].
+  /// Returns true once for each period without a leader that lasts longer than [#GRACE].
   public boolean needsWarning(boolean hasLeader, long nowNanos) {
     if (hasLeader != hadLeader) {
       hadLeader = hasLeader;

@@ -1,21 +1,22 @@
 package io.relais.cluster.health;
 
-/// Something that is wrong with a node which is not simply down.
+/// A problem of a node, other than the node being down.
 ///
-/// @param message for the operator: what is wrong, and what to do
+/// @param message tells the operator what is wrong and what to do
 public record NodeProblem(Kind kind, String node, String message) {
   /// Each kind has its own alarm.
   public enum Kind {
     DAMAGED,
     DIVERGED,
     CLONED,
-    /// Its disk makes this node refuse messages.
+    /// Another node's disk is nearly full, which makes this node refuse messages.
     FULL,
     STEPPED_ASIDE,
     SLOW
   }
 
-  /// What happens to a damaged member of a cluster with this many voters.
+  /// Returns advice for the operator on how a damaged node is repaired in a cluster with this many
+  /// voters.
   public static String repairAdvice(int voters) {
     return voters > 2
         ? "the node exits when the other nodes can form a majority, and copies their data at its next start; check its disk and memory"

@@ -13,20 +13,23 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Collects the problems of the members from their [Presence]. A sick node often stops, so its
-/// problem is remembered until the node is seen without it, or is removed.
+/// Collects the problems of the members from their [Presence]. An unhealthy node often stops, so
+/// its problem is remembered until the node is seen without the problem, or is removed.
 ///
 /// Owner: the thread of the [HealthMonitor]. Any thread may call [#all].
 public final class NodeProblems {
-  /// A repair can be over in seconds, and a clone stops at once. Operators must still notice.
+  /// How long a problem is still shown after it has ended. A repair can finish in seconds and a
+  /// clone stops immediately, but operators must still notice them.
   public static final Duration SHOWN_AFTERWARDS = Duration.ofMinutes(10);
 
-  /// Longer than a node needs to step aside.
+  /// How long a disk must be full before it is reported. This is longer than a node needs to step
+  /// aside.
   static final Duration FULL_FOR = Duration.ofSeconds(4);
 
   static final int SLOW_DISK_MILLIS = 200;
 
-  /// Twice as long as a node reports a single slow sync.
+  /// How long a disk must be slow before it is reported. This is twice the time for which a node
+  /// reports a single slow sync.
   static final Duration SLOW_DISK_FOR = Duration.ofSeconds(10);
 
   private final Clock clock;
@@ -44,7 +47,7 @@ public final class NodeProblems {
     return all;
   }
 
-  /// @param nodes those that answer, including this one
+  /// @param nodes the reachable nodes, including this one
   public void update(Presence self, List<Presence> nodes, Map<String, AddressClaims.Clone> clones) {
     long now = clock.nanos();
     List<NodeProblem> found = new ArrayList<>();
@@ -146,7 +149,7 @@ public final class NodeProblems {
     }
   }
 
-  /// @param message has `%s` for the name of the node
+  /// @param message the message, with `%s` as a placeholder for the node's name
   private static void add(List<NodeProblem> found, Kind kind, String node, String message) {
     found.add(new NodeProblem(kind, node, message.replace("%s", node)));
   }

@@ -13,16 +13,16 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Compares the state of this node with that of the others. Each entry of the log reports the
-/// digest that its sender had after an earlier entry.
+/// Compares the state of this node with the state of the other nodes. Each log entry reports the
+/// state digest that its sender had after an earlier entry.
 ///
-/// Two different digests do not say which node is wrong. So a node that sees another digest reports
-/// its own for the same entry. A node is wrong only if a majority has one and the same other
-/// digest. Only reports from after the start of this node count. Otherwise, nodes that restart
-/// together could each be outvoted by the earlier runs of the others.
+/// Two different digests do not show which node is wrong. So a node that sees a different digest
+/// reports its own digest for the same entry. A node is wrong only if a majority agrees on a
+/// different digest. Only reports made since this node started are counted. Otherwise, nodes that
+/// restart together could each be outvoted by the earlier runs of the others.
 ///
-/// An outvoted node is declared wrong only when its own digest is in the log. The node stops then,
-/// and the others need that digest to raise an alarm.
+/// An outvoted node is declared wrong only after its own digest is in the log, because the node
+/// then stops, and the other nodes need that digest to raise an alarm.
 ///
 /// Owner: the applier. Any thread may call [#differing]. Limits: it remembers [#KEPT] entries.
 public final class ReplicaCheck {
@@ -39,9 +39,9 @@ public final class ReplicaCheck {
   private static final class Applied {
     final Report own;
     final Map<String, Long> others = new TreeMap<>();
-    boolean isReported; // or owed
-    boolean isInLog; // the report of this node
-    List<String> contradicting = List.of(); // a majority, or empty
+    boolean isReported; // already reported, or queued in `owed`
+    boolean isInLog; // this node's report is in the log
+    List<String> contradicting = List.of(); // the majority that disagrees, or empty
 
     Applied(Report localReport) {
       this.own = localReport;
@@ -55,7 +55,7 @@ public final class ReplicaCheck {
   private final ArrayDeque<Report> owed = new ArrayDeque<>();
   private final Map<String, Long> differedNanos = new ConcurrentHashMap<>();
 
-  /// @param voters only these count for the majority
+  /// @param voters supplies the nodes that count towards a majority
   public ReplicaCheck(String node, Supplier<Set<String>> voters, Clock clock) {
     this.clock = clock;
     this.node = node;
@@ -69,7 +69,7 @@ public final class ReplicaCheck {
     }
   }
 
-  /// A node that has started reports at once, because its checkpoint may be damaged.
+  /// Queues a report right after startup, because the node's checkpoint may be damaged.
   public void onStarted() {
     owed.add(nextReport());
   }
@@ -78,7 +78,7 @@ public final class ReplicaCheck {
     return !owed.isEmpty();
   }
 
-  /// What the next entry of this node reports.
+  /// Returns the report to include in this node's next log entry.
   public Report nextReport() {
     if (!owed.isEmpty()) {
       return owed.remove();
@@ -92,7 +92,7 @@ public final class ReplicaCheck {
   }
 
   /// @param isRecent false while this node replays old entries
-  /// @return the majority that contradicts this node. Empty if there is none
+  /// @return the majority that contradicts this node, or an empty list if there is none
   public List<String> onReport(String from, Report report, boolean isRecent) {
     Applied applied = recent.get(report.index);
     if (applied == null) {
@@ -127,7 +127,7 @@ public final class ReplicaCheck {
             .map(Map.Entry::getKey)
             .filter(currentVoters::contains)
             .toList();
-    // At least two, because one node alone proves nothing.
+    // Require at least two nodes, because a single node proves nothing.
     if (agreeing.size() > Math.max(1, currentVoters.size() / 2)) {
       applied.contradicting = agreeing;
     }

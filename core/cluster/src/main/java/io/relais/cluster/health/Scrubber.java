@@ -10,9 +10,9 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads all table files again and again, to find damage before a client needs the data, and while
-/// other nodes or a recent backup still have it. It stops at the first corrupt file, but tries
-/// again after a read error.
+/// Reads all table files periodically, to find damage before a client needs the data, and while
+/// other nodes or a recent backup still have an intact copy. The scrubber stops at the first
+/// corrupt file, but retries after a read error.
 ///
 /// Owner: its thread. Limits: [#BYTES_PER_SECOND] on average, in bursts of one file.
 public final class Scrubber implements AutoCloseable {
@@ -46,7 +46,7 @@ public final class Scrubber implements AutoCloseable {
     thread.start();
   }
 
-  /// @param wait waits for a time, and returns false if the scrubber must stop
+  /// @param wait waits for the given duration, and returns false if the scrubber must stop
   public void run(Predicate<Duration> wait) {
     Duration pause = FIRST_PASS;
     while (wait.test(pause) && !health.isCorrupt()) {
@@ -84,7 +84,8 @@ public final class Scrubber implements AutoCloseable {
     }
   }
 
-  /// Waits for the current file, because the tables must not be closed under the scrubber.
+  /// Waits until the current file has been read, because the tables must not be closed while the
+  /// scrubber uses them.
   @Override
   public void close() {
     closed.countDown();

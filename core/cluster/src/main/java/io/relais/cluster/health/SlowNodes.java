@@ -11,10 +11,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /// Finds the nodes that fall behind, so that publishers can be slowed down before the log deletes
-/// what those nodes need. The log keeps at least two minutes or 256 MiB.
+/// entries that those nodes still need. The log keeps at least two minutes or 256 MiB of entries.
 ///
-/// One sick node must not stop the cluster. So messages wait for [#HOLD_MAX] at most, and not at
-/// all for a node that is starting, does not answer, or applies nothing.
+/// One unhealthy node must not stop the cluster. So messages are delayed by at most [#HOLD_MAX],
+/// and are never delayed for a node that is starting, is unreachable, or makes no progress.
 ///
 /// Owner: the applier. Any thread may call [#names]. Limits: [#MARKS_MAX] marks.
 public final class SlowNodes {
@@ -28,7 +28,7 @@ public final class SlowNodes {
   /// When this node applied an entry, and how many bytes it had applied before.
   private record Mark(long nanos, long bytes) {}
 
-  /// Since when another node has been at an index.
+  /// The index that another node has applied, and when that index was first seen.
   private record Seen(long applied, long nanos) {}
 
   private final Supplier<Collection<Presence>> others;
@@ -86,7 +86,9 @@ public final class SlowNodes {
             || bytes - missing.getValue().bytes > LAG_BYTES_MAX);
   }
 
-  /// @param sinceNanos how long ago this node has sent its last entry
+  /// Whether this node should delay its next entry because another node is slow.
+  ///
+  /// @param sinceNanos the time since this node sent its last entry
   public boolean holdsBack(long sinceNanos) {
     return !names.isEmpty() && sinceNanos < HOLD_MAX.toNanos();
   }

@@ -7,18 +7,19 @@ import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/// Returns the disk space of deleted data. The tables merge their files only while new data
-/// arrives, so a node that has become quiet would keep that space for good.
+/// Reclaims the disk space of deleted data. The tables compact their files only while new data
+/// arrives, so an idle node would otherwise never free that space.
 ///
-/// The files are rewritten when they are more than twice as large as their live data, so the work
-/// is less than it took to write the deleted data. The estimate of the live data is incomplete. So
-/// the bytes that remain after a rewrite count as live, and do not cause another rewrite.
+/// The files are rewritten when they are more than twice as large as their live data, so a rewrite
+/// costs less than writing the deleted data did. The estimate of the live data is incomplete, so
+/// the bytes that remain after a rewrite count as live, and do not trigger another rewrite.
 ///
 /// Owner: the applier.
 public final class SpaceReclaimer {
   static final long CHECK_INTERVAL_MILLIS = 20_000;
 
-  /// More than a write buffer, which the tables free by themselves.
+  /// The wasted space that is tolerated. It is larger than a write buffer, which the tables free by
+  /// themselves.
   static final long TOLERATED_BYTES = 80 << 20;
 
   private static final int QUEUE_ENTRY_BYTES = 40;
@@ -70,7 +71,7 @@ public final class SpaceReclaimer {
     long excess = Math.max(0, fileBytes.getAsLong() - 2 * live);
     unexplainedBytes = Math.min(unexplainedBytes, excess);
     boolean isWasteful = excess > unexplainedBytes + TOLERATED_BYTES;
-    if (isWasteful && wasWasteful) { // a busy node often merges its files in between
+    if (isWasteful && wasWasteful) { // a busy node often compacts between two checks
       isReclaiming = true;
       liveBytesAtReclaim = live;
       tables.reclaim();

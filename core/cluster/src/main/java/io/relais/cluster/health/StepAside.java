@@ -6,22 +6,24 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets a node with a nearly full disk stop taking part in the log, so that the others can accept
-/// messages again. To the others it is then like a node that is down: it keeps its seat, and
-/// catches up when it returns.
+/// Lets a node with a nearly full disk stop taking part in the log, so that the other nodes can
+/// accept messages again. To the other nodes it then looks like a node that is down: it remains a
+/// member, and catches up when it returns.
 ///
-/// Disks tend to fill together. So it steps aside only with the consent of the leader, and returns
-/// when the other voters with room are no majority any more. Messages are then refused, but
-/// consumers can still empty their queues.
+/// Disks tend to fill up at the same time. So a node steps aside only with the leader's consent,
+/// and returns when the other voters with free space no longer form a majority. Messages are then
+/// refused, but consumers can still drain their queues.
 ///
 /// Owner: the thread of the [HealthMonitor]. Any thread may call [#isAside] and [#refusesClients].
 public final class StepAside {
   private static final Logger LOG = LoggerFactory.getLogger(StepAside.class);
 
-  /// For the last commands of the clients that were sent away.
+  /// How long the node waits before it pauses the log, so that the last commands of the
+  /// disconnected clients can complete.
   static final Duration LEAVING = Duration.ofSeconds(1);
 
-  /// How long the others may lack a majority before this node returns. An election is shorter.
+  /// How long the other nodes may lack a majority before this node returns. This is longer than an
+  /// election takes.
   static final Duration GRACE = Duration.ofSeconds(3);
 
   /// The node that steps aside.
@@ -37,7 +39,8 @@ public final class StepAside {
     VOTING,
     LEAVING,
     ASIDE,
-    /// It votes, but takes no clients until it has caught up. So it does not slow publishers down.
+    /// The node votes, but accepts no clients until it has caught up, so that it does not slow down
+    /// publishers.
     RETURNING
   }
 
@@ -46,8 +49,8 @@ public final class StepAside {
   private final Clock clock;
   private volatile Phase phase = Phase.VOTING;
   private long leftNanos;
-  private long target; // the entry that a returning node must apply; negative: not known yet
-  private long sparedNanos; // when the others last had a majority with room
+  private long target; // the index that a returning node must reach; negative if not yet known
+  private long sparedNanos; // when the other voters with free space last had a majority
 
   public StepAside(Node node, LeaderRequest consent, Clock clock) {
     this.node = node;
@@ -63,9 +66,10 @@ public final class StepAside {
     return phase != Phase.VOTING;
   }
 
-  /// @param isSpared see `Majority.hasRoomWithout`
+  /// @param isSpared whether the cluster can do without this node, see `Majority.hasRoomWithout`
   /// @param applied the index of the last entry that this node has applied
-  /// @param newest that of the cluster; negative while this node knows no leader
+  /// @param newest the index of the cluster's newest entry, or a negative value while this node
+  ///   knows no leader
   public void step(boolean isDiskFull, boolean isSpared, long applied, long newest) {
     long now = clock.nanos();
     if (isSpared) {
@@ -93,7 +97,8 @@ public final class StepAside {
     }
   }
 
-  /// The target stays fixed, because a busy cluster is always a little ahead.
+  /// Ends the `RETURNING` phase once the node has reached its target index. The target stays fixed,
+  /// because a busy cluster is always a little ahead.
   private void catchUp(long applied, long newest) {
     if (target < 0) {
       target = newest;

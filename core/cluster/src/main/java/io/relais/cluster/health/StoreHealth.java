@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What this node knows about damage to its store, from the [Scrubber], from a backup, or from a
-/// node that has received a bad copy.
+/// Tracks known damage to this node's store. Damage is reported by the [Scrubber], by a backup, or
+/// by a node that has received a bad copy.
 ///
 /// Owner: any thread.
 public final class StoreHealth {
@@ -17,7 +17,7 @@ public final class StoreHealth {
 
   public StoreHealth() {}
 
-  /// The error that names the damaged file. Null if no damage is known.
+  /// Returns the error message that names the damaged file, or null if no damage is known.
   public @Nullable String damage() {
     StoreException known = damage;
     return known == null ? null : String.valueOf(known.getMessage());
@@ -27,14 +27,14 @@ public final class StoreHealth {
     return damage;
   }
 
-  /// Whether data is known to be corrupt. A read error may be temporary.
+  /// Whether data is known to be corrupt. A read error does not count, because it may be temporary.
   boolean isCorrupt() {
     StoreException known = damage;
     return known != null && !known.isReadError();
   }
 
-  /// When a scrub of all table files last ended without damage, in milliseconds since 1970. 0 if
-  /// none has ended since the node started.
+  /// Returns when a scrub of all table files last finished without finding damage, in milliseconds
+  /// since 1970. Returns 0 if no such scrub has finished since the node started.
   public long cleanScrubMillis() {
     return cleanScrubMillis;
   }
@@ -48,7 +48,7 @@ public final class StoreHealth {
     }
   }
 
-  /// The damaged files have been set aside.
+  /// Clears the damage. Called after the damaged files have been moved away.
   public void onReplaced() {
     damage = null;
   }

@@ -18,22 +18,24 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the nodes of a cluster keep their log themselves. A plugin provides it.
+/// A consensus protocol that lets the nodes of a cluster replicate the log among themselves. A
+/// plugin provides the implementation.
 public interface Consensus {
-  /// @param cluster whose log this is; nodes of another one are not heard
+  /// @param cluster the ID of the cluster. Messages from nodes of other clusters are ignored
   /// @param node the name of this node
   /// @param folder where the log is stored
-  /// @param bind the address where this node listens while a member has a version without
+  /// @param bind the address on which this node listens while any member runs a version without
   ///   [LogLinks]
-  /// @param addresses the same of all nodes that can be members, including this one
-  /// @param votes whether a member is meant to vote
-  /// @param tls null: the connections between the nodes are not encrypted
+  /// @param addresses the corresponding addresses of all nodes that can be members, including this
+  ///   one
+  /// @param votes tests whether a member should be a voter
+  /// @param tls the TLS configuration, or null if connections between nodes are not encrypted
   /// @param founders the members that vote if there is no log yet. Empty if this node joins a
-  ///   cluster or has lost its log. An empty log accepts any leader, so with a vote it could elect
-  ///   one that lacks acknowledged entries
-  /// @param election how long the others wait for a silent leader, at least
-  /// @param courier sends an entry to the leader if that is another node. It gets the leader's name
-  ///   and the entry
+  ///   cluster or has lost its log. A node with an empty log accepts any leader, so its vote could
+  ///   elect a leader that lacks acknowledged entries
+  /// @param election the minimum time that the other nodes wait for a silent leader
+  /// @param courier sends an entry to the leader if the leader is another node. Its arguments are
+  ///   the leader's name and the entry
   record Settings(
       UUID cluster,
       String node,
@@ -47,60 +49,64 @@ public interface Consensus {
       BiFunction<String, byte[], Receipt> courier,
       LogLinks links) {}
 
-  /// The log of a member, with what the node tells it about the others.
+  /// The log of a member. The node also uses this interface to report changes in the reachability
+  /// of other nodes.
   interface Log extends ReplicatedLog {
     /// Adds an entry.
     ///
     /// @return false if this node is not the leader, is not ready yet, or has no majority
     boolean append(byte[] entry);
 
-    /// Connects to a node again, because its name has another IP address now.
+    /// Reconnects to a node, because its host name now resolves to a different IP address.
     void reconnect(String node);
 
-    /// A node answers again. Does not wait.
+    /// Reports that a node is reachable again. Does not block.
     void onBack(String node);
 
-    /// A node does not answer, so it cannot be given entries. Does not wait.
+    /// Reports that a node is unreachable, so entries cannot be sent to it. Does not block.
     void onUnreachable(String node);
   }
 
-  /// What a node's other files say about its log. An index of -1 stands for no entry.
+  /// What the log must contain, according to the node's other files. An index of -1 means no entry.
   ///
   /// @param checkpoint the last entry in the newest checkpoint
-  /// @param resumesAfter the last entry in the data that the node continues with
-  /// @param applied an entry that the node has certainly applied
+  /// @param resumesAfter the last entry in the data from which the node resumes
+  /// @param applied an entry that the node is known to have applied
   record Expected(long checkpoint, long resumesAfter, long applied) {}
 
   /// The files of a log that is not open. Reading them needs no leader, and changes nothing.
   interface StoredLog {
-    /// The index up to which the entries are known to be committed; -1: none is.
+    /// Returns the index up to which entries are known to be committed, or -1 if no entry is.
     long committed() throws IOException;
 
     /// Checks that the log has every entry that the node needs or is known to have stored, and a
-    /// record of its votes. An incomplete end after these entries is not damage.
+    /// record of the node's votes. An incomplete tail after these entries does not count as damage.
     ///
-    /// @param expected null: the entries are obsolete, because a downloaded checkpoint replaces
-    ///   them
-    /// @param hasJoined whether the node has finished a start with this log
+    /// @param expected the entries to check for, or null if the entries are obsolete because a
+    ///   downloaded checkpoint replaces them
+    /// @param hasJoined whether the node has ever completed startup with this log
     /// @throws LogException if the log is damaged
     /// @throws IOException if a file cannot be read
     void check(@Nullable Expected expected, boolean hasJoined) throws IOException;
 
-    /// Passes on entries in their order, until one is damaged or missing.
+    /// Passes the entries to the consumer in order, and stops at the first damaged or missing
+    /// entry.
     ///
-    /// @param after the index before the first one
-    /// @param last the index of the last one, at most
-    /// @return the index that it has reached, also with entries that only the log itself needs
+    /// @param after the index that precedes the first entry to read
+    /// @param last the highest index to read
+    /// @return the last index reached, counting the log's internal entries too
     long read(long after, long last, BiConsumer<Position, byte[]> consumer) throws IOException;
   }
 
   /// Opens the log, and starts to pass its entries to the replica.
   ///
-  /// @param failed called if the log cannot continue. The process must then end at once
+  /// @param failed called if the log cannot continue. The process must then exit immediately
   /// @throws LogException if the log cannot be opened
   Log open(Settings settings, ReplicatedLog.Replica replica, Consumer<Throwable> failed);
 
-  /// @param folder as in [Settings]
+  /// Gives access to the files of a log that is not open.
+  ///
+  /// @param folder the log's folder, as in [Settings]
   StoredLog stored(Path folder, UUID cluster);
 
   /// Deletes all entries of a closed log. The record of votes stays.

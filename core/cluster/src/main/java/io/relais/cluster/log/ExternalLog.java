@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The log of a cluster, kept by a [LogServer]. Every node writes to the server and reads from it,
-/// so a node needs no majority.
+/// The log of a cluster, stored by a [LogServer]. Every node writes to the server and reads from
+/// it, so a node needs no majority.
 ///
-/// The server can lose records that this node has applied. So each connection begins with a check:
-/// the last applied entry must still be there, with the same stamp. If it is not, the node stops.
-/// Until then, the node writes nothing that another node would act on.
+/// The server can lose records that this node has applied. So each connection begins by checking
+/// that the last applied entry is still on the server, with the same stamp. If it is not, the node
+/// stops. Until the check has passed, the node writes nothing that another node would act on.
 ///
 /// Owner: the reading thread, which also connects. Any thread may call the public methods.
 public final class ExternalLog implements ReplicatedLog {
@@ -38,7 +38,7 @@ public final class ExternalLog implements ReplicatedLog {
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
 
   /// @param members the names of all nodes, including this one
-  /// @param applied gets the position of the replica's last entry, a few times a second
+  /// @param applied receives the position of the replica's last entry, a few times per second
   /// @param loss see [External#loss]
   public record Settings(
       UUID cluster,
@@ -58,22 +58,25 @@ public final class ExternalLog implements ReplicatedLog {
   private final long firstStamp = LogCursor.newStamp();
   private final AtomicLong nextStamp = new AtomicLong(firstStamp);
   private final AtomicBoolean wantsCheckpoint = new AtomicBoolean();
-  private volatile @Nullable LogWriter writer; // null: not connected
+  private volatile @Nullable LogWriter writer; // null while not connected
   private volatile @Nullable String problem;
   private volatile long keepFrom;
   private volatile long readIndex;
   private volatile boolean closed;
 
   // Used only by the reader.
-  private Position given; // the last entry, or the checkpoint
-  private final Map<Long, Long> gaps = new HashMap<>(); // after `given`: the indexes around each
+  private Position given; // the last entry passed to the replica, or the checkpoint
+  // gaps after `lastApplied`: index before -> index after
+  private final Map<Long, Long> gaps = new HashMap<>();
   private final Interval warnings;
   private Position told = Position.NONE;
   private long toldNanos;
 
-  /// Starts to pass the entries after the newest checkpoint to the replica. There must be one.
+  /// Starts to pass the entries after the newest checkpoint to the replica. A checkpoint must
+  /// exist.
   ///
-  /// @param failed called if the server no longer has what this node has applied or needs next
+  /// @param failed called if the server no longer has an entry that this node has applied or needs
+  ///   next
   public ExternalLog(Settings settings, Replica replica, Consumer<Throwable> failed, Clock clock) {
     this.clock = clock;
     this.warnings = new Interval(clock, WARNS_EACH);
@@ -107,7 +110,8 @@ public final class ExternalLog implements ReplicatedLog {
     }
   }
 
-  /// Reads on one connection. Returns if the last entry must be checked again.
+  /// Reads records from a new connection. Returns when the last applied entry must be checked
+  /// again.
   private void follow() throws IOException, InterruptedException {
     try (var cursor = new LogCursor(server, given.index(), clock)) {
       require(cursor.find(settings.cluster(), given));
@@ -167,8 +171,10 @@ public final class ExternalLog implements ReplicatedLog {
     }
   }
 
-  /// The server may have used these indexes for itself, or it has deleted records that this node
-  /// needs. It deletes the oldest first. So nothing is missing if the last entry is still there.
+  /// Whether the record follows an index gap that has not been seen before. The server may have
+  /// used the missing indexes internally, or may have deleted records that this node needs. The
+  /// server deletes the oldest records first, so nothing is missing if it still has the last
+  /// applied entry.
   private boolean isAfterNewGap(Stored next) {
     return next.index() != readIndex + 1
         && !Long.valueOf(next.index()).equals(gaps.put(readIndex, next.index()));
@@ -184,8 +190,8 @@ public final class ExternalLog implements ReplicatedLog {
     }
     boolean isOwn = record.stamp() >= firstStamp && record.stamp() < nextStamp.get();
     if (isOwn && record.kind() == Kind.ENTRY) {
-      currentWriter.awaitConfirmed(
-          record.stamp(), server.timeout()); // the clients get their acks next
+      // applying the entry acknowledges it to clients
+      currentWriter.awaitConfirmed(record.stamp(), server.timeout());
     }
     if (isOwn) {
       currentWriter.onCameBack(record.stamp());
@@ -266,11 +272,11 @@ public final class ExternalLog implements ReplicatedLog {
     wantsCheckpoint.set(true);
   }
 
-  /// Nobody votes, so there is nothing to change.
+  /// Does nothing, because an external log has no voters.
   @Override
   public void setMembers(List<String> members) {}
 
-  /// Waits for the next leader, because this node may stop right after the call.
+  /// Waits until the new leader has confirmed, because this node may stop right after the call.
   @Override
   public void transferLeadership(String to) {
     LogWriter currentWriter = writer;
@@ -295,7 +301,7 @@ public final class ExternalLog implements ReplicatedLog {
     closed = true;
     reader.interrupt();
     try {
-      var unused = reader.join(CLOSE_WAIT); // it may be waiting for the server
+      var unused = reader.join(CLOSE_WAIT); // the reader may be blocked on the server
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -12,23 +12,24 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Learns from the records of an [ExternalLog] which nodes are alive, and which one leads. The
-/// server puts the entries in order, so the leader only does the work that one node does for all.
-/// Two leaders at once cannot damage the state.
+/// Determines from the records of an [ExternalLog] which nodes are alive, and which node is the
+/// leader. The server orders the entries, so the leader only performs the tasks that one node does
+/// for the whole cluster. Two simultaneous leaders cannot damage the state.
 ///
-/// Each record names the highest [Claim] that its writer knows, so all nodes soon agree. A node
+/// Each record contains the highest [Claim] that its writer knows, so all nodes soon agree. A node
 /// makes a higher claim if the leader is silent.
 ///
-/// When a record of this node comes back, it has read everything that was written before it sent
-/// that record. Silence counts only up to that moment. So a node that is behind, or cannot reach
-/// the server, never takes another one for dead.
+/// When this node reads back one of its own records, it has read everything that was written before
+/// it sent that record. The silence of other nodes is measured only up to that moment. So a node
+/// that is behind, or cannot reach the server, never mistakes another node for dead.
 ///
 /// Owner: its monitor.
 final class Leadership {
-  /// A node whose own records stay away for this time knows no leader.
+  /// A node that has read none of its own records for this long reports that there is no leader.
   static final Duration CONTACT = Duration.ofSeconds(3);
 
-  /// Longer than [#CONTACT], so that a leader that is cut off stops before another one begins.
+  /// How long the leader must be silent before another node takes over. This is longer than
+  /// [#CONTACT], so that a leader that is cut off steps down first.
   static final Duration TAKE_OVER = Duration.ofSeconds(4);
 
   record Claim(long term, String node) {
@@ -46,14 +47,14 @@ final class Leadership {
   private boolean hadContact;
   private long contactSinceNanos;
   private long cameBackNanos; // when this node last read a record of its own
-  private long knownUntilNanos; // when it had sent that record
+  private long knownUntilNanos; // when this node sent that record
 
   Leadership(String node, Supplier<Set<String>> members) {
     this.node = node;
     this.members = members;
   }
 
-  /// @param isOwn whether this process has written it
+  /// @param isOwn whether this process wrote the record
   synchronized void onRecord(LogRecord record, boolean isOwn, long nowNanos) {
     if (Claim.ORDER.compare(record.claim(), claim) > 0) {
       claim = record.claim();
@@ -76,14 +77,14 @@ final class Leadership {
     }
   }
 
-  /// The others learn of it from the next record of this node.
+  /// Makes the given node the leader. The other nodes learn this from the next record of this node.
   synchronized void handTo(String next) {
     claim = new Claim(claim.term() + 1, next);
   }
 
-  /// Waits until a node has written that it leads.
+  /// Waits until the given node has written a record that confirms its leadership.
   ///
-  /// @return false if it has not done so within [#CONTACT]
+  /// @return false if the node has not done so within [#CONTACT]
   synchronized boolean awaitLeading(String next, Clock clock) throws InterruptedException {
     long endNanos = clock.nanos() + CONTACT.toNanos();
     while (!leads(next)) {
@@ -128,9 +129,11 @@ final class Leadership {
     return Math.min(nanos, last == null ? nanos : knownUntilNanos - last.nanos) >= since.toNanos();
   }
 
-  /// On the leader: the index of the first record that a running node still needs. Otherwise 0.
+  /// Returns the index of the first record that a running node still needs, or 0 if this node is
+  /// not the leader.
   ///
-  /// It is also 0 while most nodes are gone. Without the log, too few disks would have the data.
+  /// Also returns 0 unless a majority of the nodes is running. If the log were truncated then, too
+  /// few disks would have the data.
   synchronized long neededFrom(long nowNanos) {
     List<Long> needs =
         heard.values().stream()

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the thread that opens it.
 public final class LogCursor implements AutoCloseable {
-  /// What the server has at a position.
+  /// The result of looking for a record on the server.
   public enum Finding {
     PRESENT,
-    /// The log begins later.
+    /// The log begins after the position.
     DELETED,
-    /// The log ends earlier, or has another record there.
+    /// The log ends before the position, or has a different record there.
     LOST
   }
 
@@ -26,7 +26,7 @@ public final class LogCursor implements AutoCloseable {
   private final LogServer server;
   private final LogServer.Connection connection;
   private final ArrayDeque<Stored> fetched = new ArrayDeque<>();
-  private long heardNanos; // when the last read began that had records
+  private long heardNanos; // start of the last read that returned records
 
   LogCursor(LogServer server, long from, Clock clock) throws IOException, InterruptedException {
     this.clock = clock;
@@ -35,7 +35,7 @@ public final class LogCursor implements AutoCloseable {
     this.heardNanos = clock.nanos();
   }
 
-  /// Asks the server whether it still has a record.
+  /// Checks whether the server still has a record.
   public static Finding check(LogServer server, UUID cluster, Position at, Clock clock)
       throws IOException, InterruptedException {
     try (var cursor = new LogCursor(server, at.index(), clock)) {
@@ -46,7 +46,7 @@ public final class LogCursor implements AutoCloseable {
   /// Creates the log of a new cluster, and writes its first record.
   ///
   /// @return the position of that record
-  /// @throws LogException if somebody else uses the log
+  /// @throws LogException if another cluster or program uses the log
   public static Position begin(LogServer server, UUID cluster, Clock clock)
       throws IOException, InterruptedException {
     server.create();
@@ -72,7 +72,8 @@ public final class LogCursor implements AutoCloseable {
     }
   }
 
-  /// Reads up to a position. A probe shows where the log ends, if that is earlier.
+  /// Looks for the record at a position. First appends a probe record, so that reading stops if the
+  /// log ends before that position.
   Finding find(UUID cluster, Position at) throws IOException, InterruptedException {
     long probe = probe(cluster);
     while (true) {
@@ -100,15 +101,16 @@ public final class LogCursor implements AutoCloseable {
     return stamp;
   }
 
-  /// Positive, and with room to count on.
+  /// Returns a random, non-negative stamp that can be incremented without overflow.
   static long newStamp() {
     return ThreadLocalRandom.current().nextLong(Long.MAX_VALUE / 2);
   }
 
-  /// @return null if no record has come for a moment
-  /// @throws IOException also after a long pause of the server or of this process. The server may
-  ///   have another log by then. But the records of a slow read count, or a node on a slow link
-  ///   would never get past them
+  /// Returns the next record, or null if none has arrived after a short wait.
+  ///
+  /// @throws IOException if the read fails, or after a long pause of the server or of this process,
+  ///   because the server may have a different log by then. The records of a slow read are still
+  ///   returned, or a node on a slow link would never get past them
   @Nullable Stored next() throws IOException, InterruptedException {
     if (fetched.isEmpty()) {
       long nowNanos = clock.nanos();

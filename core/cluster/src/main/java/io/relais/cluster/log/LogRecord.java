@@ -8,14 +8,15 @@ import java.util.Arrays;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// What a node writes to a [LogServer].
+/// A record that a node writes to a [LogServer].
 ///
-/// @param stamp differs for each record. So the same stamp at the same index proves that the server
-///   still has the same log up to there
-/// @param sentNanos only the writer can interpret it
+/// @param stamp a value that is unique to this record. Finding the same stamp at the same index
+///   proves that the server's log is unchanged up to that index
+/// @param sentNanos when the record was sent, on the writer's clock. Only the writer can interpret
+///   it
 /// @param keepFrom the index of the writer's oldest checkpoint
-/// @param claim the leader, as the writer knows it
-/// @param entry empty, except for [Kind#ENTRY]
+/// @param claim the current leader, according to the writer
+/// @param entry the log entry, or empty unless the kind is [Kind#ENTRY]
 record LogRecord(
     UUID cluster,
     Kind kind,
@@ -25,19 +26,19 @@ record LogRecord(
     long keepFrom,
     Claim claim,
     byte[] entry) {
-  /// Room for everything except the entry.
+  /// The maximum encoded size of all fields except the entry.
   static final int HEAD_BYTES_MAX = 4_096;
 
   static final byte[] NO_ENTRY = {};
   private static final int MAGIC = 0x52_4C_4F_47; // RLOG
   private static final int FORMAT = 1;
 
-  /// Written as its position in this list.
+  /// The record type. It is encoded as its ordinal.
   enum Kind {
-    /// Marks the end of the log for a node that has just connected. The others ignore it.
+    /// Marks the end of the log for a node that has just connected. Other nodes ignore it.
     PROBE,
     HEARTBEAT,
-    /// Also counts as a heartbeat.
+    /// Carries a log entry, and also counts as a heartbeat.
     ENTRY
   }
 
@@ -61,8 +62,8 @@ record LogRecord(
     return to.putChar((char) bytes.length).put(bytes);
   }
 
-  /// @return null if another program has written it
-  /// @throws LogException if it is damaged, or has a format that this build cannot read
+  /// @return the record, or null if another program wrote it
+  /// @throws LogException if the record is damaged, or has a format that this build cannot read
   static @Nullable LogRecord decode(LogServer.Stored stored) {
     ByteBuffer from = ByteBuffer.wrap(stored.bytes());
     if (from.remaining() <= Integer.BYTES || from.getInt() != MAGIC) {

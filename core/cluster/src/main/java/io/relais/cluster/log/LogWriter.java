@@ -12,15 +12,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Writes the entries and heartbeats of a node to one connection of a [LogServer], one at a time.
-/// It ends at the first failure.
+/// The writer stops at the first failure.
 ///
-/// Owner: its monitor. It has a thread of its own. Limits: one entry waits.
+/// Owner: its monitor. The writer has its own thread. Limits: at most one entry is pending.
 final class LogWriter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
   private static final Duration HEARTBEAT = Duration.ofMillis(500);
   private static final Duration DELETE_RETRY = Duration.ofSeconds(30);
 
-  /// Gives each record its stamp and heartbeat.
+  /// Creates each record, with its stamp and heartbeat data.
   interface Author {
     LogRecord record(Kind kind, byte[] entry);
   }
@@ -31,19 +31,19 @@ final class LogWriter implements AutoCloseable {
   private final LongSupplier neededFrom;
   private final Thread thread =
       Thread.ofPlatform().daemon().name("relais-log-writer").unstarted(this::run);
-  private byte @Nullable [] waiting = LogRecord.NO_ENTRY; // no entry: a heartbeat
+  private byte @Nullable [] waiting = LogRecord.NO_ENTRY; // NO_ENTRY requests a heartbeat
   private byte @Nullable [] writing;
   private byte @Nullable [] written; // the last confirmed entry, unless the server has lost it
-  private @Nullable LogRecord confirmed; // the last one
-  private long confirmedEntry = -1; // the stamp of the last one
-  private long cameBack = -1; // the stamp of the last own record that was read
+  private @Nullable LogRecord confirmed; // the last confirmed record
+  private long confirmedEntry = -1; // the stamp of the last confirmed entry
+  private long cameBack = -1; // the stamp of the last record that was read back
   private @Nullable IOException failure;
 
-  // Used only by the thread.
+  // Used only by the writer thread.
   private long deletedBefore;
-  private final Interval deletions; // pause after a refusal
+  private final Interval deletions; // backoff after a failed deletion
 
-  /// @param neededFrom the server may delete the records before this index
+  /// @param neededFrom supplies the index before which the server may delete records
   LogWriter(LogServer.Connection connection, Author author, LongSupplier neededFrom, Clock clock) {
     this.clock = clock;
     this.deletions = new Interval(clock, Duration.ZERO);
@@ -53,8 +53,8 @@ final class LogWriter implements AutoCloseable {
     thread.start();
   }
 
-  /// Does not wait. An entry is written only once, so that a slow server or reader does not get
-  /// more work.
+  /// Queues an entry without blocking. An entry that is offered repeatedly is written only once, so
+  /// that a slow server or reader does not get more work.
   synchronized void offer(byte[] entry) {
     if (entry != writing && entry != written) {
       waiting = entry;
@@ -62,7 +62,7 @@ final class LogWriter implements AutoCloseable {
     }
   }
 
-  /// Writes a heartbeat now, unless an entry waits.
+  /// Requests an immediate heartbeat, unless an entry is pending.
   synchronized void beat() {
     if (waiting == null) {
       waiting = LogRecord.NO_ENTRY;
@@ -70,7 +70,8 @@ final class LogWriter implements AutoCloseable {
     }
   }
 
-  /// A record of this node was read. If it has overtaken the last entry, that one is lost.
+  /// Called when one of this node's records has been read back. If that record is newer than the
+  /// last confirmed entry, and the entry has not been read back, the server has lost the entry.
   synchronized void onCameBack(long stamp) {
     if (cameBack < confirmedEntry && confirmedEntry < stamp) {
       written = null;
@@ -139,8 +140,9 @@ final class LogWriter implements AutoCloseable {
     }
   }
 
-  /// Waits until the server has confirmed an entry that was just read. A server can show a record
-  /// before its replicas have it. If the confirmation got lost, that of a later record will do.
+  /// Waits until the server has confirmed an entry that was just read. A server can deliver a
+  /// record to readers before its replicas have it. If the entry's confirmation was lost, the
+  /// confirmation of a later record is sufficient.
   synchronized void awaitConfirmed(long stamp, Duration timeout)
       throws IOException, InterruptedException {
     long readNanos = clock.nanos();

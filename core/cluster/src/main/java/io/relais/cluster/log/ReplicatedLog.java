@@ -8,25 +8,25 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A log that all nodes of a cluster share. All of them get its entries in the same order. An entry
-/// appears when it is safe: with a [Consensus] when a majority of the nodes has it on disk, in an
-/// [ExternalLog] when the server has it.
+/// A log that all nodes of a cluster share. All nodes receive its entries in the same order. An
+/// entry appears in the log when it is safe: with a [Consensus], when a majority of the nodes has
+/// it on disk, and with an [ExternalLog], when the server has it.
 ///
-/// Before that, an entry can get lost, or can appear twice. So the sender must recognize its own
-/// entries, and send an entry again if it does not appear.
+/// A proposed entry can get lost, or can appear twice. So the sender must recognize its own
+/// entries, and resend an entry that does not appear.
 public interface ReplicatedLog extends AutoCloseable {
   /// Opens the log of a node.
   interface Source {
     ReplicatedLog open(Replica replica);
 
-    /// The links between the same nodes.
+    /// Returns the direct links between the nodes that share the log.
     default Bus bus() {
       return Bus.NONE;
     }
   }
 
-  /// The position of an entry. The index gives the order. The term tells entries apart that were
-  /// written for the same index.
+  /// The position of an entry. The index defines the order. The term distinguishes entries that
+  /// were written for the same index.
   record Position(long term, long index) {
     public static final Position NONE = new Position(0, -1);
   }
@@ -38,112 +38,118 @@ public interface ReplicatedLog extends AutoCloseable {
     /// after it.
     Position newestCheckpoint();
 
-    /// Applies the next entry. If this throws an exception, the process ends, because a replica
+    /// Applies the next entry. If this throws an exception, the process exits, because a replica
     /// must not skip an entry.
     void apply(Position at, byte[] entry);
 
-    /// The same for an entry in the log's cache. The replica may keep the buffer.
+    /// Like [#apply], but for an entry in the log's cache. The replica may keep the buffer.
     default void applyCached(Position at, ByteBuffer entry) {
       byte[] copy = new byte[entry.remaining()];
       entry.get(copy);
       apply(at, copy);
     }
 
-    /// Begins to create a checkpoint. No entry waits for it.
+    /// Begins to create a checkpoint, without delaying any entries.
     ///
-    /// @return the log may delete the entries up to this one; [Position#NONE]: none
+    /// @return the position up to which the log may delete entries, or [Position#NONE] if it may
+    ///   delete none
     Position makeCheckpoint();
 
     /// Downloads the newest checkpoint of another node, because the log no longer has all entries
-    /// that this node needs. To continue with the checkpoint, close the log and open it again.
-    /// Until then, the log calls this again and again. Any thread.
+    /// that this node needs. To continue from the checkpoint, close the log and reopen it. Until
+    /// then, the log calls this method repeatedly. May be called from any thread.
     void fetchCheckpoint(String from) throws Exception;
   }
 
   /// The cluster, as this node sees it.
   ///
-  /// @param leader accepts entries; null: there is no leader now
-  /// @param voters a majority of them must have an entry
+  /// @param leader the node that accepts entries, or null if there is currently no leader
+  /// @param voters the voting members. An entry is committed when a majority of them has it
   /// @param committed the index of the last entry that a majority has, as far as this node knows
-  /// @param given the index of the last entry that the replica has, or does not need
+  /// @param given the index of the last entry that was passed to the replica, or that the replica
+  ///   does not need
   record Status(
       @Nullable String leader, long term, Set<String> voters, long committed, long given) {}
 
   Status status();
 
-  /// A log that a server outside of Relais keeps.
+  /// The status of a log that is stored on a server outside of Relais.
   ///
-  /// @param address where it is, for messages
+  /// @param address the location of the log, for use in messages
   /// @param isReplicated see [LogServer#isReplicated]
-  /// @param problem why this node cannot use it now, or null
-  /// @param loss what it had lost when this node started, or null
+  /// @param problem why this node currently cannot use the log, or null
+  /// @param loss describes what the log had lost when this node started, or null
   record External(
       String address, boolean isReplicated, @Nullable String problem, @Nullable String loss) {}
 
-  /// Null if the nodes keep the log themselves. Then a majority of them must run.
+  /// Returns the status of the external log, or null if the nodes store the log themselves. In that
+  /// case, a majority of the nodes must be running.
   default @Nullable External external() {
     return null;
   }
 
-  /// The size of the largest entry that the log takes.
+  /// Returns the maximum size of an entry.
   default int entryBytesMax() {
     return 31 << 20;
   }
 
-  /// A log closes itself if the leader falls silent before this node has learned that it votes.
+  /// Whether the log has closed itself. This happens if the leader falls silent before this node
+  /// has learned that it is a voter.
   default boolean hasClosed() {
     return false;
   }
 
-  /// Why the log has closed itself. Null while it is open, and after [#close].
+  /// Returns why the log has closed itself. Returns null while the log is open, and after [#close].
   default @Nullable String closeReason() {
     return null;
   }
 
-  /// Why the leader has repeatedly failed to read an entry for a follower, since the last call.
-  /// Null if it has not.
+  /// Returns the reason if, since the last call, the leader has repeatedly failed to read an entry
+  /// for a follower. Otherwise returns null.
   default @Nullable String takeReadFailure() {
     return null;
   }
 
-  /// The node that accepts entries; null: there is no leader now. This is fast enough to call for
-  /// each entry.
+  /// Returns the node that accepts entries, or null if there is currently no leader. This is fast
+  /// enough to call for each entry.
   @Nullable String leader();
 
   /// Sends an entry to the leader. This can block, so do not call it on an event loop.
   Receipt propose(byte[] entry);
 
-  /// Changes with each election, also if the same node wins. 0: this log has no elections.
+  /// Returns the current term, which changes with each election, even if the same node wins.
+  /// Returns 0 if this log has no elections.
   default long term() {
     return 0;
   }
 
-  /// How long this node has lately waited for its disk to take entries.
+  /// Returns how long this node has recently had to wait for its disk to store entries.
   default Duration diskWait() {
     return Duration.ZERO;
   }
 
-  /// On the leader: the members that it has not heard from for this time. On other nodes: empty.
+  /// On the leader, returns the members that have been silent for the given time. On other nodes,
+  /// returns an empty set.
   Set<String> silent(Duration since);
 
-  /// Tells the replica to create a checkpoint, and deletes entries that are no longer needed. Any
-  /// thread. Does not wait for it.
+  /// Makes the replica create a checkpoint, and deletes entries that are no longer needed. May be
+  /// called from any thread, and does not block.
   void requestCheckpoint();
 
-  /// The members that get the log, but never vote.
+  /// Returns the members that receive the log, but never vote.
   default Set<String> nonVoters() {
     return Set.of();
   }
 
-  /// Changes the members of the cluster. Only the leader can do this. It returns when a new member
-  /// has copied the log. From then on that member votes, if the roster says so.
+  /// Changes the members of the cluster. Only the leader can do this. Blocks until any new member
+  /// has copied the log. From then on the new member votes, if the roster lists it as a voter.
   ///
-  /// @throws LogException if this node is not the leader, or a majority does not answer
+  /// @throws LogException if this node is not the leader, or a majority does not respond
   void setMembers(List<String> members);
 
   /// Makes another voter the leader, for example before this node stops.
   ///
-  /// @throws LogException if this did not work, or the other voter has not confirmed it
+  /// @throws LogException if the transfer failed, or the other voter has not confirmed it
   void transferLeadership(String to);
 
   @Override

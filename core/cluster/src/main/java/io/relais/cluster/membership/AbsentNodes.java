@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// On the leader: takes away the sessions and exclusive filters of nodes that are silent or were
-/// removed.
+/// Releases the sessions and exclusive filters of nodes that are silent or were removed. Only the
+/// leader does this.
 ///
 /// Owner: the applier.
 public final class AbsentNodes {
   private static final Logger LOG = LoggerFactory.getLogger(AbsentNodes.class);
 
-  /// If the leader does not hear from a node for this time, the node loses its sessions. Its
-  /// clients may be on other nodes, and their wills are due.
+  /// A node loses its sessions if the leader receives nothing from it for this long. Its clients
+  /// may have moved to other nodes, and their wills are due.
   public static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -31,7 +31,7 @@ public final class AbsentNodes {
   private final String node;
   private final State state;
   private final ReplicatedLog log;
-  private final @Nullable KnownMembers members; // null: nobody is ever removed
+  private final @Nullable KnownMembers members; // if null, no node is ever removed
   private final Interval looks;
   private final ArrayDeque<Command> left = new ArrayDeque<>(); // still to be sent
   private boolean mayHaveUnknownOwners = true; // finding them reads every session
@@ -46,7 +46,8 @@ public final class AbsentNodes {
     this.members = members;
   }
 
-  /// The state has forgotten a removed node. A last claim of that node may have come just before.
+  /// Called when a removed node has been deleted from the state. That node may have claimed a
+  /// session just before, so the session owners must be checked again.
   public void onNodeGone() {
     mayHaveUnknownOwners = true;
   }
@@ -84,17 +85,19 @@ public final class AbsentNodes {
     return List.of();
   }
 
-  /// First gives the node a new incarnation. So if it is still alive, the others ignore what it
-  /// sends.
+  /// Returns the first commands that release an absent node's sessions, and queues the rest. The
+  /// node first gets a new incarnation, so that the other nodes ignore its commands if it is still
+  /// alive.
   ///
-  /// @param before the sessions of incarnations below this one are released
+  /// @param before the sessions of all incarnations below this number are released
   private List<Command> release(String absent, long before, List<String> clients) {
     long next = state.incarnation(absent) + 1;
     left.addAll(disown(absent, before, clients));
     return List.of(new Command.NodeUp(absent, next), left.remove());
   }
 
-  /// The commands that release sessions, each small enough for an entry.
+  /// Returns the commands that release the given sessions. Each command is small enough for a log
+  /// entry.
   public static List<Command.Disown> disown(String owner, long before, List<String> clients) {
     List<Command.Disown> commands = new ArrayList<>();
     for (int from = 0, to = 0; from < clients.size(); from = to) {

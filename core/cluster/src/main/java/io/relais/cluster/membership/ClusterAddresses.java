@@ -9,15 +9,16 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Where the members are. The roster has the old address of a node that has moved, until that node
-/// has reached a majority and stored the new one. Meanwhile, the address where it answers counts.
+/// Tracks the addresses of the members. The roster keeps the old address of a node that has moved,
+/// until that node has reached a majority and stored its new address. Until then, the address at
+/// which the node responds is used.
 ///
 /// Owner: its monitor. Any thread may call [#all].
 public final class ClusterAddresses {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterAddresses.class);
 
   private final ClusterSettings settings;
-  private final Map<String, InetSocketAddress> found = new HashMap<>(); // by member
+  private final Map<String, InetSocketAddress> found = new HashMap<>(); // keyed by member name
   private Roster roster;
   private Consumer<Map<String, InetSocketAddress>> follower = unused -> {};
   private volatile Map<String, InetSocketAddress> all = Map.of();
@@ -32,7 +33,7 @@ public final class ClusterAddresses {
     return all;
   }
 
-  /// Passes on each change.
+  /// Sets the listener that receives the addresses now, and after each change.
   public synchronized void followBy(Consumer<Map<String, InetSocketAddress>> next) {
     follower = next;
     publish();

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 /// How the nodes of a cluster reach each other.
 ///
 /// @param node the name of this node
-/// @param bind the address where it listens for the others
-/// @param address the address where the others reach it
-/// @param configured the nodes that create the cluster, or that are asked for it
-/// @param discovery a DNS name with the addresses of all nodes; null: there is none
-/// @param tls null: the connections between the nodes are not encrypted
+/// @param bind the address on which this node listens for other nodes
+/// @param address the address at which other nodes reach this node
+/// @param configured the configured nodes, which create the cluster or are contacted to find it
+/// @param discovery a DNS name that resolves to the addresses of all nodes, or null
+/// @param tls the TLS configuration, or null if connections between nodes are not encrypted
 /// @param data the data directory
-/// @param electionTimeout how long the others wait for a silent leader, at least
-/// @param diskReserveBytes if less of the disk is free, messages are refused
-/// @param log keeps the log; null: the nodes keep it themselves
+/// @param electionTimeout the minimum time that the other nodes wait for a silent leader
+/// @param diskReserveBytes the free disk space below which messages are refused
+/// @param log the external server that stores the log, or null if the nodes store it themselves
 public record ClusterSettings(
     String node,
     InetSocketAddress bind,
@@ -42,18 +42,19 @@ public record ClusterSettings(
     return log == null ? Presence.OWN_LOG : log.type();
   }
 
-  /// What an operator must write to get a type of log.
+  /// Describes the configuration that selects the given log type, for messages to the operator.
   public static String settingFor(String logType) {
     return logType.equals(Presence.OWN_LOG) ? "no cluster.log" : "a cluster.log of type " + logType;
   }
 
-  /// The address of a node that is found by a DNS name, as Kubernetes names the pods of a service.
+  /// Returns the address of a node as a subdomain of the discovery name, which is how Kubernetes
+  /// names the pods of a service.
   public static InetSocketAddress addressBelow(InetSocketAddress discovery, String node) {
     return InetSocketAddress.createUnresolved(
         node + "." + discovery.getHostString(), discovery.getPort());
   }
 
-  /// The addresses for the log.
+  /// Returns the address of each member's log port.
   public static Map<String, InetSocketAddress> logAddresses(
       Map<String, InetSocketAddress> members) {
     Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();

@@ -14,18 +14,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What this node knows about the members of its cluster. It learns of changes from the log and
-/// from other nodes, and keeps the newest [Roster] in its [Membership].
+/// What this node knows about the members of its cluster. The node learns of changes from the log
+/// and from other nodes, and keeps the newest [Roster] in its [Membership].
 ///
 /// In the state, each version of the roster is a document. Only one change can create the next
-/// version, so two changes at the same time cannot overwrite each other.
+/// version, so concurrent changes cannot overwrite each other.
 ///
-/// Owner: any thread. Changes hold its monitor.
+/// Owner: any thread. Changes are made while holding this object's monitor.
 public final class KnownMembers {
   private static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);
   public static final String COLLECTION = "members";
 
-  /// Keeps the membership for the next start.
+  /// Persists the membership across restarts.
   public interface Storage {
     void write(Membership next) throws IOException;
 
@@ -37,10 +37,10 @@ public final class KnownMembers {
   private final Storage storage;
   private final Consumer<Throwable> failed;
   private volatile boolean isRemoved;
-  private volatile @Nullable Membership membership; // null: no cluster yet
+  private volatile @Nullable Membership membership; // null until this node has a cluster
   private Consumer<Roster> follower = unused -> {};
 
-  /// @throws IOException if the data directory does not fit the configuration
+  /// @throws IOException if the data directory does not match the configuration
   public KnownMembers(
       ClusterSettings settings,
       @Nullable Membership stored,
@@ -56,18 +56,18 @@ public final class KnownMembers {
     this.membership = stored;
   }
 
-  /// Passes on the roster now, and after each change.
+  /// Sets the listener that receives the roster now, and after each change.
   public synchronized void followBy(Consumer<Roster> next) {
     follower = next;
     next.accept(roster());
   }
 
-  /// Null if this node has not found its cluster yet.
+  /// Returns the membership, or null if this node has not found its cluster yet.
   public @Nullable Membership membership() {
     return membership;
   }
 
-  /// Without a cluster, the nodes of the configuration.
+  /// Returns the current roster, or the configured nodes if this node has no cluster yet.
   public Roster roster() {
     Membership current = membership;
     return current == null ? settings.configured() : current.roster();
@@ -88,17 +88,17 @@ public final class KnownMembers {
     follower.accept(next.roster());
   }
 
-  /// Stores how far this node has come, unless it was removed.
+  /// Persists the node's new membership phase, unless the node was removed.
   public synchronized void enter(Phase phase) throws IOException {
     if (!isRemoved()) {
       set(Objects.requireNonNull(membership).in(phase));
     }
   }
 
-  /// Prepares the next start of a node that exits because of its store. A read error may be
+  /// Prepares the next start of a node that exits because of a store failure. A read error may be
   /// temporary, and may affect all nodes, so it does not mark the data as damaged.
   ///
-  /// @return why the node exits
+  /// @return a message that explains why the node exits
   public String onDamage(StoreException damage) {
     if (!damage.isReadError()) {
       markAsDiffering();
@@ -127,7 +127,7 @@ public final class KnownMembers {
     }
   }
 
-  /// Takes over a roster of this cluster, unless a newer one is known.
+  /// Adopts a roster of this cluster, if it is newer than the known roster.
   public synchronized void learn(Roster roster) {
     Membership current = membership;
     if (current == null || isRemoved() || roster.version() <= current.roster().version()) {
@@ -150,7 +150,7 @@ public final class KnownMembers {
     }
   }
 
-  /// Takes over the newest roster in the state.
+  /// Adopts the newest roster in the state.
   public void learn(Documents documents) {
     Map.Entry<String, String> newest =
         documents.all(COLLECTION).subMap(id(0), true, id(Long.MAX_VALUE), true).lastEntry();
@@ -159,18 +159,18 @@ public final class KnownMembers {
     }
   }
 
-  /// The command that stores a roster, unless its version exists.
+  /// Returns the command that stores a roster, unless a roster with that version already exists.
   public Command change(Roster next) {
     return new Command.PutDocument(COLLECTION, id(next.version()), true, next.encode());
   }
 
-  /// Whether the roster has another address for this node than its configuration.
+  /// Whether this node's configured address differs from its address in the roster.
   public boolean hasMoved() {
     Roster.Seat seat = roster().seats().get(settings.node());
     return seat != null && !isRemoved() && !seat.isAt(settings.address());
   }
 
-  /// The command that stores the address of this node.
+  /// Returns the command that stores this node's address in the roster.
   public Command storeAddress() {
     return change(roster().withMoved(settings.node(), settings.address()));
   }
@@ -179,7 +179,8 @@ public final class KnownMembers {
     return command instanceof Command.PutDocument put && put.collection().equals(COLLECTION);
   }
 
-  /// Names the cluster, because a restored backup contains the rosters of another one.
+  /// Returns the document ID for a roster version. The ID includes the cluster ID, because a
+  /// restored backup contains the rosters of another cluster.
   private String id(long version) {
     return "%s/%019d".formatted(Objects.requireNonNull(membership).cluster(), version);
   }

@@ -17,13 +17,14 @@ public final class LeaderRequest {
   private final Interval retries;
   private @Nullable CompletableFuture<Boolean> response;
 
-  /// @param send begins one attempt, whose result says whether the leader has agreed
+  /// @param send starts one attempt. The result is true if the leader has agreed
   public LeaderRequest(Supplier<CompletableFuture<Boolean>> send, Clock clock) {
     this.send = send;
     this.retries = new Interval(clock, RETRY);
   }
 
-  /// Call this repeatedly. It begins the next attempt when that is due.
+  /// Whether the leader has granted the request. Call this repeatedly, because it also starts the
+  /// next attempt when one is due.
   public boolean isGranted() {
     if (response != null && response.isDone() && !response.join()) {
       response = null;

@@ -11,11 +11,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Answers questions about majorities, from what the nodes say about themselves.
+/// Evaluates majorities, based on the status that each node reports about itself.
 ///
-/// @param nodes the nodes of this cluster that answer, which may include this one
+/// @param nodes the reachable nodes of this cluster, which may include this node
 public record Majority(Roster roster, List<Presence> nodes) {
-  /// This node, and the others that belong to its cluster.
+  /// Creates an instance from this node and the other nodes that belong to its cluster.
   public static Majority of(Presence self, Collection<Presence> others) {
     return new Majority(
         self.roster(),
@@ -24,7 +24,7 @@ public record Majority(Roster roster, List<Presence> nodes) {
             .toList());
   }
 
-  /// The members that have a vote in a log. An external log needs no votes.
+  /// Returns the members that have a vote in the log. An external log has no voters.
   public static Set<String> voters(ReplicatedLog log) {
     return log.external() == null ? log.status().voters() : Set.of();
   }
@@ -33,9 +33,10 @@ public record Majority(Roster roster, List<Presence> nodes) {
     return nodes.stream().filter(node -> roster.votes(node.node()) && !node.node().equals(member));
   }
 
-  /// Whether a member with a full disk can step aside: the other voters with room are a majority.
+  /// Whether a member with a full disk can step aside, which requires that the other voters with
+  /// free space form a majority.
   ///
-  /// @param voters the members that have a vote in the log now
+  /// @param voters the members that currently have a vote in the log
   public boolean hasRoomWithout(String member, Set<String> voters) {
     long withRoom =
         votersExcept(member)
@@ -45,11 +46,12 @@ public record Majority(Roster roster, List<Presence> nodes) {
         && nodes.stream().allMatch(node -> node.health().isKnown());
   }
 
-  /// Whether a member with damaged data can give up its vote: the other voters continue without it,
-  /// and one of them has good data. Several damaged members leave in the order of their names, but
-  /// a member that takes no part in the log leaves first.
+  /// Whether a member with damaged data can give up its vote. This requires that the other voters
+  /// can continue without it, and that one of them has intact data. If several members are damaged,
+  /// they leave in the order of their names, but a member that takes no part in the log leaves
+  /// first.
   ///
-  /// @param voters the members that have a vote in the log now
+  /// @param voters the members that currently have a vote in the log
   public boolean canRepair(String member, Set<String> voters) {
     if (votersExcept(member).noneMatch(Presence::isHealthy)) {
       return false;
@@ -73,7 +75,8 @@ public record Majority(Roster roster, List<Presence> nodes) {
         && (isMemberOutsideLog || node.node().compareTo(member) > 0);
   }
 
-  /// The voters that have applied another log than this node, if they are a majority.
+  /// Returns the voters that have applied a different log than this node, or an empty list if they
+  /// are not a majority.
   public List<String> contradicting(Presence self) {
     List<String> names =
         votersExcept(self.node())
@@ -84,8 +87,9 @@ public record Majority(Roster roster, List<Presence> nodes) {
     return 2 * names.size() > roster.voters().size() ? names : List.of();
   }
 
-  /// The last entry that the leader or a majority of the voters has applied. Any other node may
-  /// have been restored from a snapshot with entries that the cluster does not have.
+  /// Returns the index of the last entry that the leader or a majority of the voters has applied.
+  /// Any other single node may have been restored from a snapshot with entries that the cluster
+  /// does not have.
   public static long newestApplied(
       Map<String, Presence> others, Set<String> voters, @Nullable String leader) {
     long ofMajority =

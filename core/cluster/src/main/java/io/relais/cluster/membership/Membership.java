@@ -10,32 +10,34 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// The membership of a node in its cluster, as the node remembers it. See `MembershipFiles`.
+/// The membership of a node in its cluster, as the node has stored it. See `MembershipFiles`.
 ///
-/// @param cluster a random id from the creation of the cluster. Nodes with different ids do not
-///   accept each other's entries
+/// @param cluster a random ID that is chosen when the cluster is created. Nodes with different
+///   cluster IDs do not accept each other's entries
 /// @param node the name of the node that this data belongs to
-/// @param roster the newest members that the node has heard of
-/// @param logType a cluster keeps the type of log that it was created with
+/// @param roster the newest roster that the node knows
+/// @param logType the type of log that the cluster was created with, which never changes
 public record Membership(Phase phase, UUID cluster, String node, Roster roster, String logType) {
   private static final String FORMAT = "relais cluster 2";
 
-  /// How far the node has come.
+  /// The stage of the node's membership.
   public enum Phase {
-    /// It creates the cluster. The others have nothing yet.
+    /// The node is creating the cluster. The other nodes have no data yet.
     CREATING,
-    /// It has no log. The others may still count it as a voter, if it has lost its data.
+    /// The node has no log. If it has lost its data, the other nodes may still count it as a voter.
     JOINING,
-    /// It is copying the log. It can get its vote at any moment, so it keeps what it has.
+    /// The node is copying the log. It can become a voter at any moment, so it keeps the data that
+    /// it has copied.
     COPYING,
-    /// It has all data and votes.
+    /// The node has all data, and votes.
     MEMBER,
-    /// Its data is damaged, or differs from that of a majority. It votes without applying entries
-    /// until the leader has taken its vote away.
+    /// The node's data is damaged, or differs from the majority's data. The node votes without
+    /// applying entries until the leader has revoked its vote.
     DIFFERING,
-    /// Its data directory is a copy, and the real member was running. It must never join.
+    /// The node's data directory is a copy, and the real member was running. The node must never
+    /// join.
     CLONE,
-    /// It was removed from the cluster. Its data must not be used again.
+    /// The node was removed from the cluster. Its data must not be used again.
     REMOVED
   }
 
@@ -60,8 +62,8 @@ public record Membership(Phase phase, UUID cluster, String node, Roster roster, 
         .formatted(data.toAbsolutePath().normalize());
   }
 
-  /// Whether an operator has replaced this cluster, by a recovery or from a backup. The data of a
-  /// node that waits for a repair is then of no use.
+  /// Whether an operator has replaced this cluster through a recovery or a restore from a backup.
+  /// In that case, the data of a node that is waiting for a repair is useless.
   public boolean isReplacedBy(Collection<Presence> others) {
     // A restored node creates its cluster only when all nodes respond.
     boolean doAllRespond = others.size() == roster.names().size() - 1;
@@ -73,7 +75,7 @@ public record Membership(Phase phase, UUID cluster, String node, Roster roster, 
                 other -> other.hasLeader() || doAllRespond && other.standing() == Standing.ALONE);
   }
 
-  /// @return null if [#encode] has not written this
+  /// @return the membership, or null if the string was not produced by [#encode]
   public static @Nullable Membership decode(String text) {
     List<String> lines = text.lines().toList();
     if (lines.size() < 6 || !lines.getFirst().matches(FORMAT + "( \\w+)?")) {
@@ -97,15 +99,16 @@ public record Membership(Phase phase, UUID cluster, String node, Roster roster, 
     return String.join("\n", first, phase.name(), cluster.toString(), node, roster.encode(), "");
   }
 
-  /// Whether another node may have the data. The others copy theirs from a cluster's first node.
+  /// Whether another node may have a copy of the data. False while this node creates the cluster,
+  /// because the other nodes copy their data from it.
   public boolean hasOtherCopies() {
     return phase != Phase.CREATING && roster.names().size() > 1;
   }
 
   /// Checks the configuration against this membership.
   ///
-  /// @throws IOException if the data belongs to another node, or this node was removed, has another
-  ///   type of log, or has another address and no data
+  /// @throws IOException if the data belongs to another node, or if this node was removed, is
+  ///   configured with a different type of log, or has a new address and no data
   public void check(ClusterSettings settings) throws IOException {
     Path data = settings.data();
     String nodeNow = settings.node();
@@ -128,7 +131,8 @@ public record Membership(Phase phase, UUID cluster, String node, Roster roster, 
                   ClusterSettings.settingFor(logType),
                   ClusterSettings.settingFor(settings.logType())));
     }
-    // Without data, it may be a second machine with the same name, which would take the vote away.
+    // A node without data may be a second machine with the same name. Joining would revoke the real
+    // member's vote.
     if (phase == Phase.JOINING && !seat.isAt(settings.address())) {
       throw new IOException(
           "The configuration has %s=%s, but the cluster knows this node at %s. Restore the previous address. To move a node without its data, remove it from the cluster and add it again"

@@ -15,7 +15,8 @@ import java.util.TreeSet;
 public final class RecoveryAdvice {
   /// The data of a responding node.
   ///
-  /// @param lastEntry the last entry that the node is known to have stored; -1: none
+  /// @param lastEntry the index of the last entry that the node is known to have stored, or -1 if
+  ///   there is none
   public record Copy(String node, boolean isIntact, long lastEntry) {
     public static Copy of(Presence node) {
       return new Copy(
@@ -27,7 +28,7 @@ public final class RecoveryAdvice {
 
   private final Set<String> voters;
   private final Set<String> silent;
-  private final List<Copy> copies = new ArrayList<>(); // the newest first
+  private final List<Copy> copies = new ArrayList<>(); // sorted newest first
 
   public RecoveryAdvice(Membership membership, Copy localCopy, Collection<Presence> others) {
     voters = membership.roster().voters();
@@ -39,7 +40,8 @@ public final class RecoveryAdvice {
     copies.sort(Comparator.comparingLong(Copy::lastEntry).reversed().thenComparing(Copy::node));
   }
 
-  /// While a cluster is being created, no node has entries yet.
+  /// Whether the operator needs this advice. False while a cluster is being created, when no node
+  /// has entries yet.
   public boolean isNeeded() {
     return (copies.getFirst().lastEntry > 0 || copies.stream().noneMatch(Copy::isIntact))
         && 2 * copies.stream().filter(copy -> copy.isIntact && voters.contains(copy.node)).count()

@@ -22,13 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Applies commands on a single node, in the order in which they arrive. Commands that arrive while
-/// a batch is being applied form the next one. After a batch is written and synced, each loop gets
-/// its answers with one task.
+/// a batch is being applied form the next batch. After a batch is written and synced, each loop
+/// receives its responses in a single task.
 public final class LocalOrder implements Order {
   private static final Logger LOG = LoggerFactory.getLogger(LocalOrder.class);
 
-  /// The size of a batch is limited, because several copies of it are in memory while it is
-  /// written. Wills and delayed messages count when they are published.
+  /// The size limit of a batch. It is needed because several copies of a batch are in memory while
+  /// it is written. Wills and delayed messages count towards the limit when they are published.
   private static final long BATCH_BYTES = NodeState.BATCH_BYTES;
 
   private static final long IDLE_MILLIS_MAX = 1_000;
@@ -44,7 +44,8 @@ public final class LocalOrder implements Order {
   // Used only by the applier.
   private final ArrayDeque<Request> batch = new ArrayDeque<>();
   private final List<Request> answers = new ArrayList<>();
-  private final List<Request> unsynced = new ArrayList<>(); // to be answered with the next sync
+  // their responses wait for the next sync
+  private final List<Request> unsynced = new ArrayList<>();
 
   /// Also releases the sessions that had a connection when the node last stopped.
   public LocalOrder(String node, NodeState nodeState, Requests requests, long reserveBytes) {
@@ -88,9 +89,9 @@ public final class LocalOrder implements Order {
     state.apply(command, own.logTimeMillis());
   }
 
-  /// On a single node, all sessions with an owner belonged to an earlier run of this node. Its name
-  /// may have been different then: the default is the host name, which changes if a container is
-  /// created again.
+  /// Releases all sessions that have an owner. On a single node, they all belonged to an earlier
+  /// run of this node. The node may have had a different name then, because the default is the host
+  /// name, which changes when a container is recreated.
   private void disownAll(String node) {
     int ended = disown(node, incarnation);
     for (String other : state.nodes()) {
@@ -128,7 +129,7 @@ public final class LocalOrder implements Order {
     }
   }
 
-  /// One step of [#run]. It applies at most one batch, and never waits for requests.
+  /// Performs one iteration of [#run]. Applies at most one batch, and never waits for requests.
   ///
   /// @return false if there was nothing to do
   boolean step(boolean isClosing) {
@@ -158,7 +159,7 @@ public final class LocalOrder implements Order {
     return false;
   }
 
-  /// The time until the next step, unless a request wakes the applier.
+  /// Returns the time until the next step, unless a request wakes the applier earlier.
   long pauseNanos() {
     long dueMillis = Math.min(state.nextDueMillis(), syncSchedule.wakeMillis());
     return TimeUnit.MILLISECONDS.toNanos(
@@ -176,14 +177,15 @@ public final class LocalOrder implements Order {
         && SyncSchedule.canWaitForInterval(submission.command);
   }
 
-  /// Applies requests until the batch is large enough for a write. The rest stays for the next
-  /// batch.
+  /// Applies requests until the batch is large enough for a write. The remaining requests stay for
+  /// the next batch.
   private void apply(long now) {
     long before = state.position();
     state.beginBatch(own.clock.millis());
     boolean awaited = own.applyWhatIsDue(now);
     List<Request> applied = new ArrayList<>(batch.size());
-    while (!batch.isEmpty() && state.publishedBytes() <= 2 * BATCH_BYTES) { // due ones leave room
+    // doubled, so that due messages leave room for requests
+    while (!batch.isEmpty() && state.publishedBytes() <= 2 * BATCH_BYTES) {
       Request request = batch.remove();
       if (request instanceof Submission submission) {
         if (space.hasRoomFor(submission, false)) {
@@ -221,8 +223,8 @@ public final class LocalOrder implements Order {
         syncSchedule.onOutcomeHeld(now);
       }
     }
-    // Effects come before answers. So if a client publishes again after an acknowledgement, the new
-    // message comes after them.
+    // Flush the effects before sending responses. If a client publishes again after an
+    // acknowledgement, its new message then comes after these effects.
     own.effects.flush();
     requests.onApplied(applied);
     requests.answer(answers);

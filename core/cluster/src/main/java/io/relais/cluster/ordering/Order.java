@@ -17,29 +17,29 @@ public interface Order {
 
   /// Called before the applier starts, on the thread that starts the store.
   ///
-  /// @param limits those that hold from now on. A node that brings its own log keeps those of its
-  ///   cluster
+  /// @param limits the limits that apply from now on. A node that brings its own log keeps the
+  ///   limits of its cluster instead
   void begin(StoreLimits limits);
 
-  /// Runs on the applier's thread, until the `Store` is closing and everything that was submitted
-  /// is applied.
+  /// Runs on the applier's thread, until the `Store` is closing and all submitted commands have
+  /// been applied.
   void run(Closing closing);
 
-  /// Releases everything except the state. [#run] may not have been called.
+  /// Releases everything except the state. Must also work if [#run] was never called.
   void close();
 
-  /// Says whether the store is closing.
+  /// Reports whether the store is closing.
   interface Closing {
     boolean isUnderWay();
   }
 
-  /// See `Store.isDiskFull`. Any thread.
+  /// See `Store.isDiskFull`. May be called from any thread.
   boolean isDiskFull();
 
-  /// The disk of this node. Any thread.
+  /// Returns the disk space tracker of this node. May be called from any thread.
   DiskSpace space();
 
-  /// See `Store.silentMillis`. Any thread.
+  /// See `Store.silentMillis`. May be called from any thread.
   long silentMillis();
 
   /// See `Store.isShared`.

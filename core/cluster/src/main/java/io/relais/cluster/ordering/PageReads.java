@@ -8,13 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Serves the reads of queues, replays and retained messages in turn, so that their pages need
-/// little memory even if all clients read at once. A page counts from its read until its loop has
-/// handled it, so no read waits for a client.
+/// Throttles the reads of queues, replays and retained messages, so that their pages need little
+/// memory even if all clients read at once. A page counts against the limit only from its read
+/// until its loop has handled it, so no read has to wait for a client.
 ///
 /// Owner: the applier. Any thread may call [#release]. Limits: [#BYTES_MAX], plus one page.
 public final class PageReads {
-  /// Small enough that the garbage collector rarely has to copy pages.
+  /// The limit for the total size of all pages in flight. It is small enough that the garbage
+  /// collector rarely has to copy pages.
   public static final long BYTES_MAX = 512 << 10;
 
   private final ArrayDeque<Read<?>> deferred = new ArrayDeque<>();
@@ -31,6 +32,8 @@ public final class PageReads {
     return bytes.get() < BYTES_MAX;
   }
 
+  /// Defers the read if the limit is reached or other reads are already waiting.
+  ///
   /// @return whether the read must wait for [#readDeferred]
   boolean defers(Read<?> read) {
     if (deferred.isEmpty() && hasRoom()) {
@@ -41,7 +44,9 @@ public final class PageReads {
     return true;
   }
 
-  /// @return the reads that have got their page
+  /// Executes deferred reads while there is room.
+  ///
+  /// @return the reads that were executed
   List<Request> readDeferred(State state) {
     if (deferred.isEmpty()) {
       return List.of();

@@ -11,21 +11,21 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// An entry that this node has sent, and that has not appeared in the log yet. It is sent again if
-/// it was refused, or another leader was elected. A large entry on a slow network takes long, so
-/// time alone is only the last resort.
+/// An entry that this node has sent, and that has not appeared in the log yet. The entry is resent
+/// if it was refused, or if a new leader was elected. A timeout is only the last resort, because a
+/// large entry takes a long time on a slow network.
 ///
-/// Owner: the applier. Another thread sends, and any thread may read the final fields.
+/// Owner: the applier. Another thread sends the entry, and any thread may read the final fields.
 final class Proposal {
   private static final long RETRY_MILLIS_MIN = 10;
   private static final long UNKNOWN_MILLIS = 1_000;
   private static final long TAKEN_MILLIS = 5_000;
 
-  // The slowest networks that the two times above allow for.
+  // The lowest network speeds that the two timeouts above allow for.
   private static final int UNKNOWN_BYTES_PER_MILLI = 1_000;
   private static final int TAKEN_BYTES_PER_MILLI = 100;
 
-  /// @param leader and `term` when it began
+  /// The leader and the term at the start of an attempt to send the entry.
   private record Attempt(@Nullable String leader, long term) {}
 
   final long sequence;
@@ -45,8 +45,8 @@ final class Proposal {
     this.requests = requests;
   }
 
-  /// Tries to send it on this thread, which saves two switches of threads. It usually appears
-  /// before anybody needs its receipt.
+  /// Tries to send the entry on the calling thread, which saves two thread switches. The entry
+  /// usually appears in the log before its receipt is needed.
   boolean offer(ReplicatedLog log, PeerView peers) {
     String leader = log.leader();
     attempt = new Attempt(leader, log.term());
@@ -81,13 +81,14 @@ final class Proposal {
     return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - madeNanos);
   }
 
-  /// The node that it is still being sent to, although another one leads; null: there is none.
+  /// Returns the former leader to which the entry is still being sent although another node now
+  /// leads, or null if that is not the case.
   @Nullable String formerLeader(ReplicatedLog log) {
     String leader = isSending ? log.leader() : null;
     return leader == null || leader.equals(attempt.leader) ? null : attempt.leader;
   }
 
-  /// Whether it must be sent again now.
+  /// Whether the entry must be resent now.
   boolean isLost(ReplicatedLog log) {
     if (isSending) {
       return false;

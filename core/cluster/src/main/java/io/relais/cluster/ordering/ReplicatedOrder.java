@@ -60,11 +60,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies commands in the order that all nodes of a cluster share. The commands of this node's
-/// loops go into the log, one entry at a time. Every node applies all entries of the log, including
-/// its own. After that, the node that sent the entry answers its loops.
+/// Applies commands in the order that all nodes of a cluster share. The commands from this node's
+/// loops are appended to the log, one entry at a time. Every node applies all log entries,
+/// including its own. The node that sent an entry then responds to its loops.
 ///
-/// Owner: the applier. The thread of the log delivers entries, and another one sends them.
+/// Owner: the applier. The log's thread delivers entries, and another thread sends them.
 public final class ReplicatedOrder implements Order {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicatedOrder.class);
   private static final int ENTRIES_WAITING_MAX = 64;
@@ -73,27 +73,29 @@ public final class ReplicatedOrder implements Order {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final Duration LEADER_SILENCE_MAX = Duration.ofSeconds(2);
 
-  /// While commands of this node wait, or are on their way and may have to be sent again.
+  /// The applier's polling interval while commands of this node are waiting, or are in flight and
+  /// may have to be resent.
   private static final long SENT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /// While this node may soon have to send an entry without commands.
+  /// The applier's polling interval while this node may soon have to send an entry without
+  /// commands.
   private static final long DUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final long IDLE_MILLIS = 500;
 
-  /// How long a command may wait for others if no client is waiting for it. An entry costs far more
-  /// than the commands in it.
+  /// How long a command may wait to be batched with others if no client is waiting for it. An entry
+  /// costs far more than the commands in it.
   private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /// How long the node tries to send its last entries when it stops. Without a majority, this
+  /// How long a stopping node keeps trying to send its last entries. Without a majority, this
   /// cannot succeed.
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// An external log also grows by heartbeats, and only a checkpoint at a later entry lets the
-  /// server delete them. So the leader sends an entry after this time without one.
+  /// The leader sends an empty entry after this long without any entry. Heartbeats also make an
+  /// external log grow, and the server can delete them only after a checkpoint at a later entry.
   private static final long QUIET_MILLIS_MAX = TimeUnit.MINUTES.toMillis(1);
 
-  /// Added to the clock, see [#nextIncarnation].
+  /// The upper bound of the random number that [#nextIncarnation] adds to the clock.
   private static final int INCARNATION_STEP_MAX = 1_000_000;
 
   private static final Outcome TOO_LARGE =
@@ -117,12 +119,13 @@ public final class ReplicatedOrder implements Order {
   private final boolean isReplicated;
   private final LinkedBlockingQueue<ArrivedEntry> arrived =
       new LinkedBlockingQueue<>(ENTRIES_WAITING_MAX);
-  private final Semaphore room = new Semaphore(BYTES_WAITING_MAX); // until they are applied
+  // limits the bytes of entries not yet applied
+  private final Semaphore room = new Semaphore(BYTES_WAITING_MAX);
   private final ExecutorService sender;
   private final RandomGenerator random;
   private volatile long incarnation;
   private volatile boolean closed;
-  private final @Nullable CheckpointKeeper checkpoints; // null: entries are never forgotten
+  private final @Nullable CheckpointKeeper checkpoints; // if null, the log is never truncated
   private final @Nullable PeerView peers;
   private final @Nullable KnownMembers members;
   private final AbsentNodes absent;
@@ -135,15 +138,15 @@ public final class ReplicatedOrder implements Order {
   // Used only by the applier.
   private final List<Request> fresh = new ArrayList<>();
   private final ArrayDeque<Request> gathered = new ArrayDeque<>();
-  private long gatheredNanos; // since when there are some
-  private volatile @Nullable Proposal sent; // others ask for its time
+  private long gatheredNanos; // when `gathered` became non-empty
+  private volatile @Nullable Proposal sent; // other threads read how long it has waited
   private boolean joined;
-  private volatile boolean hasTime; // until then, its entries must not advance the log time
-  private @Nullable Iterator<Command.Disown> toDisown; // while it joins; null: not known yet
-  private long madeNanos; // the last entry of this node
+  private volatile boolean hasTime; // until true, this node's entries must not advance the log time
+  private @Nullable Iterator<Command.Disown> toDisown; // used while joining; null until known
+  private long madeNanos; // when this node created its last entry
   private long sequence;
   private final LeaderLoss leaderLoss = new LeaderLoss();
-  private @Nullable String leader; // as it was last told
+  private @Nullable String leader; // the leader at the last check
 
   /// Starts to read the log.
   public ReplicatedOrder(
@@ -168,7 +171,8 @@ public final class ReplicatedOrder implements Order {
         new SplittableRandom());
   }
 
-  /// @param sender calls the log, which can block. It is shut down with this
+  /// @param sender the executor for calls to the log, which can block. It is shut down when this
+  ///   object is closed
   public ReplicatedOrder(
       String node,
       EntryApplier entries,
@@ -238,7 +242,7 @@ public final class ReplicatedOrder implements Order {
       return checkpoints == null ? Position.NONE : checkpoints.begin(space.isFull());
     }
 
-    /// The checkpoint is opened when the state starts again, see [#mustReopen].
+    /// Downloads a checkpoint, which is used when the state is reopened. See [#mustReopen].
     @Override
     public void fetchCheckpoint(String from) throws IOException {
       if (checkpoints != null) {
@@ -250,7 +254,7 @@ public final class ReplicatedOrder implements Order {
   /// Applies entries until this node has caught up, and releases the sessions of its earlier runs.
   /// Called on the thread that starts the node.
   ///
-  /// @return false if the state must be opened again first, see [#mustReopen]
+  /// @return false if the state must be reopened first, see [#mustReopen]
   public boolean join() throws InterruptedException {
     boolean hasJoined = false;
     while (!hasJoined && !mustReopen()) {
@@ -259,12 +263,13 @@ public final class ReplicatedOrder implements Order {
     return hasJoined;
   }
 
-  /// Whether a checkpoint of another node has arrived, or the log has closed itself.
+  /// Whether the state must be reopened, because a checkpoint from another node has arrived, or the
+  /// log has closed itself.
   public boolean mustReopen() {
     return hasFetched() || log.hasClosed();
   }
 
-  /// One step of [#join]. It applies at most one entry.
+  /// Performs one iteration of [#join], and applies at most one entry.
   ///
   /// @param waitNanos how long to wait for that entry
   /// @return whether this node has joined
@@ -286,9 +291,10 @@ public final class ReplicatedOrder implements Order {
     return joined;
   }
 
-  /// When an entry of this node appears in the log, all entries before it have been applied. Until
-  /// then, the node may not know its last incarnation. If the new number is lower, all nodes ignore
-  /// the entry, and it starts over with a higher number, see [#beginAgain].
+  /// Sends the next entry of the join procedure. When an entry of this node appears in the log, all
+  /// earlier entries have been applied. Until then, the node may not know its last incarnation. If
+  /// its new incarnation number is lower than the last one, all nodes ignore the entry, and the
+  /// node starts over with a higher number. See [#beginAgain].
   private void sendNextOfJoin() {
     if (sequence == 0 || state.incarnation(node) != incarnation) {
       toDisown = null;
@@ -299,8 +305,8 @@ public final class ReplicatedOrder implements Order {
     if (!hasTime) {
       own.resumeTime(reportedTimeMillis());
       hasTime = true;
-      // Up to version 1.2, other nodes conclude from the first entry that this node's clock is far
-      // ahead, and would not count a downtime (see SystemClocks). This entry corrects that.
+      // Nodes of version 1.2 or older conclude from the first entry that this node's clock is far
+      // ahead, and would not count a downtime (see SystemClocks). This empty entry corrects that.
       send(List.of());
       return;
     }
@@ -315,7 +321,8 @@ public final class ReplicatedOrder implements Order {
       send(List.of(toDisown.next()));
     } else if (Generation.isUnused(state)) {
       send(List.of(Generation.storeNewest()));
-    } else if (members != null && members.hasMoved()) { // again if another change came first
+      // repeats if another roster change came first
+    } else if (members != null && members.hasMoved()) {
       send(List.of(members.storeAddress()));
     } else {
       toDisown = null;
@@ -336,7 +343,7 @@ public final class ReplicatedOrder implements Order {
         .orElse(0);
   }
 
-  /// The log time, or 0 if this node has not caught up yet. Any thread.
+  /// Returns the log time, or 0 if this node has not caught up yet. May be called from any thread.
   public long knownTimeMillis() {
     return hasTime ? own.logTimeMillis() : 0;
   }
@@ -348,10 +355,10 @@ public final class ReplicatedOrder implements Order {
     }
   }
 
-  /// Stops reading the log, so that the state can be opened again.
+  /// Stops reading the log, so that the state can be reopened.
   public void abandon() {
     closed = true;
-    arrived.clear(); // the log's thread may wait for room
+    arrived.clear(); // the log's thread may be blocked on the full queue
     room.release(BYTES_WAITING_MAX);
     if (checkpoints != null) {
       checkpoints.close();
@@ -379,7 +386,7 @@ public final class ReplicatedOrder implements Order {
     }
   }
 
-  /// One step of [#run]. It applies at most one entry, and never waits.
+  /// Performs one iteration of [#run]. Applies at most one entry, and never blocks.
   ///
   /// @return false if there was nothing to do
   public boolean step(boolean isClosing) {
@@ -398,16 +405,16 @@ public final class ReplicatedOrder implements Order {
     if (next != null) {
       apply(next);
     }
-    // Also while entries of others come without end.
+    // Housekeeping must also run during a constant stream of entries from other nodes.
     runHousekeeping();
     boolean hasRead = requests.answerDeferred(state);
-    // Absent nodes come first, because there may always be commands of this node.
+    // Handle absent nodes first, because this node may always have commands to send.
     boolean isBusy =
         !isClosing && giveUpAbsentNodes() || sendGathered(isClosing) || sendAgainIfLost();
     return next != null || hasRead || isBusy;
   }
 
-  /// The time until the next step, unless an entry or a request arrives.
+  /// Returns the time until the next step, unless an entry or a request arrives earlier.
   public long pauseNanos() {
     if (sent != null || !gathered.isEmpty()) {
       return SENT_NANOS;
@@ -445,7 +452,7 @@ public final class ReplicatedOrder implements Order {
     }
   }
 
-  /// Tasks that are done from time to time.
+  /// Runs the periodic tasks.
   private void runHousekeeping() {
     space.poll(own.logTimeMillis());
     slow.poll(clock.nanos());
@@ -458,7 +465,8 @@ public final class ReplicatedOrder implements Order {
     keepCheckpoints();
   }
 
-  /// The sender may be waiting for a leader that has fallen silent.
+  /// Cancels a send to a former leader, because the sender thread may be blocked on a leader that
+  /// has fallen silent.
   private void cancelEntryToFormerLeader() {
     Proposal waiting = sent;
     String former = waiting == null ? null : waiting.formerLeader(log);
@@ -511,9 +519,9 @@ public final class ReplicatedOrder implements Order {
 
   // ---- sending
 
-  /// Sends the commands that the loops have submitted, if no other entry is on the way.
+  /// Sends the commands that the loops have submitted, if no other entry is in flight.
   ///
-  /// @param now do not wait for more commands
+  /// @param now true to send without waiting for more commands
   /// @return whether anything was done
   private boolean sendGathered(boolean now) {
     boolean wasEmpty = gathered.isEmpty();
@@ -533,7 +541,7 @@ public final class ReplicatedOrder implements Order {
       needsEntry |= request instanceof Submission || request.isAwaited();
       isAwaited |= request.isAwaited() || request instanceof Read<?>;
     }
-    if (!needsEntry) { // questions only
+    if (!needsEntry) { // only reads
       List<Request> reads = new ArrayList<>(gathered);
       gathered.clear();
       answer(reads);
@@ -546,8 +554,8 @@ public final class ReplicatedOrder implements Order {
     return hasRead;
   }
 
-  /// Whether messages wait for a slow node. The lanes then fill up, and the loops stop reading from
-  /// publishers.
+  /// Whether messages are being delayed because of a slow node. The lanes then fill up, and the
+  /// loops stop reading from publishers.
   private boolean holdsBack() {
     return slow.holdsBack(clock.nanos() - madeNanos)
         && gathered.stream()
@@ -558,12 +566,12 @@ public final class ReplicatedOrder implements Order {
                         && !(submission.command instanceof Command.Claim));
   }
 
-  /// Takes the requests that have arrived. Some questions are answered at once, even if an entry is
-  /// on its way.
+  /// Takes the requests that have arrived. Immediate reads get their response right away, even if
+  /// an entry is in flight.
   ///
-  /// @return whether any were
+  /// @return whether there were any immediate reads
   private boolean gather() {
-    requests.gather(fresh, Long.MAX_VALUE); // lanes are congested before it is too much
+    requests.gather(fresh, Long.MAX_VALUE); // lane congestion already limits the amount
     if (fresh.isEmpty()) {
       return false;
     }
@@ -589,7 +597,7 @@ public final class ReplicatedOrder implements Order {
     requests.answer(reads);
   }
 
-  /// Sends one entry of a reasonable size. The other commands wait for the next one.
+  /// Sends one entry of limited size. The remaining commands wait for the next entry.
   private void sendSome() {
     ByteWriter entry = beginEntry();
     List<Request> included = new ArrayList<>(gathered.size());
@@ -604,7 +612,8 @@ public final class ReplicatedOrder implements Order {
     send(entry, included);
   }
 
-  /// This is the last moment to refuse a command: what is in the log, all nodes must apply.
+  /// Adds a command to the entry, or returns false if the command is refused. This is the last
+  /// chance to refuse it, because all nodes must apply every command that is in the log.
   private boolean add(Submission submission, ByteWriter entry, boolean isFullElsewhere) {
     if (!space.hasRoomFor(submission, isFullElsewhere)) {
       submission.outcome = DiskSpace.FULL;
@@ -621,8 +630,8 @@ public final class ReplicatedOrder implements Order {
     return true;
   }
 
-  /// If something is due and no node sends an entry, the leader sends one without commands. Its
-  /// time tells all nodes to do what is due.
+  /// On the leader, sends an entry without commands if timed work is due and no node is sending
+  /// entries. The entry's log time makes all nodes perform that work.
   private boolean sendBecauseOfTime() {
     boolean isTime =
         state.hasGarbage()
@@ -635,8 +644,9 @@ public final class ReplicatedOrder implements Order {
     return true;
   }
 
-  /// Even a node without clients must say which of two different replicas it agrees with, and that
-  /// it has outlived a message to the topic of a will. A new checkpoint needs a new entry too.
+  /// Sends an entry without commands if one is needed. Even a node without clients must report
+  /// which of two diverged replicas it agrees with, and must show that it was still alive after a
+  /// message was published to a will's topic. A new checkpoint also needs a new entry.
   private boolean sendOwedReport() {
     long quietNanos = clock.nanos() - madeNanos;
     boolean isDue =
@@ -720,7 +730,8 @@ public final class ReplicatedOrder implements Order {
     }
   }
 
-  /// A larger entry waits alone.
+  /// Returns the number of permits that an entry takes. An entry that exceeds the limit takes all
+  /// permits, so it is queued alone.
   private static int permits(ArrivedEntry entry) {
     return Math.min(entry.size, BYTES_WAITING_MAX);
   }
@@ -729,7 +740,8 @@ public final class ReplicatedOrder implements Order {
     return members == null ? log.status().voters() : members.roster().voters();
   }
 
-  /// Stops this node if a majority has another state. Its next start copies their data.
+  /// Stops this node if its state differs from the majority's state. At its next start, the node
+  /// copies the majority's data.
   private void compare(LogEntry entry) {
     List<String> majority = check.onReport(entry.begin().node(), entry.report(), joined);
     if (majority.isEmpty()) {
@@ -743,9 +755,9 @@ public final class ReplicatedOrder implements Order {
             .formatted(entry.report().index(), String.join(" and ", majority)));
   }
 
-  /// The other nodes have taken away this node's sessions, and ignored its entry. It is sent again
-  /// under a new incarnation. If a client has connected to another node since, its commands are
-  /// refused one by one.
+  /// Starts a new incarnation and resends the entry's commands. Called after the other nodes have
+  /// released this node's sessions and ignored the entry. If a client has connected to another node
+  /// in the meantime, that client's commands are refused individually.
   private void beginAgain(Proposal refused) {
     if (joined) {
       LOG.warn("The other nodes considered this node down: its clients must reconnect");
@@ -755,8 +767,9 @@ public final class ReplicatedOrder implements Order {
     refused.requests.reversed().forEach(gathered::addFirst);
   }
 
-  /// Includes a random number. Otherwise, a clock that was set back could give the same incarnation
-  /// twice, and this node would mistake entries of its earlier run for its own.
+  /// Returns a new incarnation number, which includes a random part. Otherwise, a clock that was
+  /// set back could produce the same number twice, and this node would mistake entries of its
+  /// earlier run for its own.
   private long nextIncarnation() {
     return Math.max(state.incarnation(node), clock.millis())
         + 1
@@ -783,9 +796,10 @@ public final class ReplicatedOrder implements Order {
     }
   }
 
-  /// Sends a message of another node to the transient sessions on this one. A message of this node
-  /// is sent by whoever submitted it. But if another node was chosen for one, it may die before it
-  /// has the message.
+  /// Delivers a message from another node to the transient sessions on this node. A message from
+  /// this node is delivered by the code that submitted it. But if another node was chosen to serve
+  /// a shared group, the message is tracked, because that node may die before it receives the
+  /// message.
   private void publish(Command command, Outcome outcome, boolean isOwn) {
     if (!(command instanceof Command.Append append)
         || !(outcome

@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings commands and questions from the loops to the applier, and the answers back.
+/// Carries commands and reads from the loops to the applier, and the responses back.
 ///
-/// Owner: each lane belongs to its loop, the rest to the applier. Limits: if more than
+/// Owner: each lane belongs to its loop, and everything else to the applier. Limits: if more than
 /// [#CONGESTED_AT] requests or [#CONGESTED_BYTES] are waiting, loops stop reading from publishers.
-/// Offered messages have their own limit, [#OFFERED_BYTES_MAX], and so have [PageReads].
+/// Offered messages have their own limit, [#OFFERED_BYTES_MAX], and [PageReads] limits the pages.
 public final class Requests {
   private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
   private static final int CONGESTED_AT = 50_000;
@@ -42,7 +42,7 @@ public final class Requests {
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicLong waitingBytes = new AtomicLong();
   private final AtomicLong offeredBytes = new AtomicLong();
-  private final List<LoopLane> answered = new ArrayList<>(); // the applier's
+  private final List<LoopLane> answered = new ArrayList<>(); // used only by the applier
   private final PageReads pages = new PageReads(this::wake);
   private volatile @Nullable Thread applier;
   private volatile boolean isWoken; // waiting for a lock can consume the permit of `unpark`
@@ -53,7 +53,7 @@ public final class Requests {
     applier = thread;
   }
 
-  /// Wakes the applier. Any thread.
+  /// Wakes the applier. May be called from any thread.
   public void wake() {
     isWoken = true;
     LockSupport.unpark(applier);
@@ -64,7 +64,7 @@ public final class Requests {
     return isWoken;
   }
 
-  /// Waits for requests, but not longer than this. Called by the applier.
+  /// Waits for requests, for at most the given time. Called by the applier.
   void await(long nanos) {
     if (!isWoken()) {
       LockSupport.parkNanos(this, nanos);
@@ -72,8 +72,9 @@ public final class Requests {
     isWoken = false;
   }
 
-  /// While the applier polls, [acknowledgements][Request#isAcknowledgement] do not wake it. It must
-  /// call [#gather] after it has stopped polling.
+  /// Sets whether the applier is polling. While it polls,
+  /// [acknowledgements][Request#isAcknowledgement] do not wake it, so it must call [#gather] after
+  /// it has stopped polling.
   void setPolling(boolean polls) {
     isPolling = polls;
   }
@@ -87,7 +88,7 @@ public final class Requests {
     return true;
   }
 
-  /// Whether a message was submitted and is not applied yet. Any thread.
+  /// Whether a submitted message has not been applied yet. May be called from any thread.
   public boolean hasWaitingMessages() {
     return waitingBytes.get() > 0 || offeredBytes.get() > 0;
   }
@@ -96,7 +97,8 @@ public final class Requests {
     return new LoopLane(loop);
   }
 
-  /// Takes requests in the order in which they arrived, until their messages have this size.
+  /// Takes requests in the order of arrival, until the total size of their messages reaches
+  /// `bytesMax`.
   public void gather(Collection<Request> into, long bytesMax) {
     long bytes = 0;
     while (bytes < bytesMax) {
@@ -123,9 +125,10 @@ public final class Requests {
     }
   }
 
-  /// Called between batches, when all earlier effects and answers have left.
+  /// Runs the deferred reads that can continue, and sends their responses. Called between batches,
+  /// after all earlier effects and responses have been sent.
   ///
-  /// @return whether there was a read that could continue
+  /// @return whether any read could continue
   boolean answerDeferred(State state) {
     List<Request> done = pages.readDeferred(state);
     if (done.isEmpty()) {
@@ -136,7 +139,7 @@ public final class Requests {
     return true;
   }
 
-  /// Removes requests from the number of waiting ones.
+  /// Subtracts the applied requests from the counters of waiting requests.
   void onApplied(Collection<Request> applied) {
     count(applied, -1);
   }
@@ -159,7 +162,8 @@ public final class Requests {
     offeredBytes.addAndGet(sign * offered);
   }
 
-  /// Returns requests with their answers, with one task for each loop. Clears the list.
+  /// Sends the requests back to their loops with their responses, in one task per loop. Clears the
+  /// list.
   void answer(List<Request> all) {
     for (Request request : all) {
       if (request.isDeferred) {
@@ -188,7 +192,7 @@ public final class Requests {
     for (Request request : requests) {
       try {
         request.answer();
-      } catch (RuntimeException e) { // must not hold up the answers behind it
+      } catch (RuntimeException e) { // must not hold up the later responses
         LOG.error("A response from the store was lost because of an internal error", e);
       } finally {
         if (request.pageBytes > 0) {
@@ -198,7 +202,7 @@ public final class Requests {
     }
   }
 
-  /// A command or a question, with its answer.
+  /// A command or a read, together with its response.
   public abstract static sealed class Request {
     private final LoopLane lane;
     private boolean isDeferred;
@@ -212,25 +216,25 @@ public final class Requests {
       return lane.pages();
     }
 
-    /// Counts the messages in its answer until the loop has handled them.
+    /// Charges the messages in the response to the page limit, until the loop has handled them.
     final void chargePage(long bytes) {
       pageBytes = bytes;
       pages().charge(bytes);
     }
 
-    /// Whether a client waits until this is on disk.
+    /// Whether a client waits until this request is on disk.
     abstract boolean isAwaited();
 
-    /// Whether it only removes messages that subscribers have finished, so that nobody notices a
-    /// delay of a few milliseconds.
+    /// Whether this request only removes messages that subscribers have finished with, so that
+    /// nobody notices a delay of a few milliseconds.
     boolean isAcknowledgement() {
       return false;
     }
 
-    /// Runs on the loop.
+    /// Passes the response to the listener. Runs on the loop.
     abstract void answer();
 
-    /// The approximate size of its message in memory.
+    /// Returns the approximate size of this request's message in memory.
     int bytes() {
       return 0;
     }
@@ -249,7 +253,7 @@ public final class Requests {
     /// Set by the applier.
     Outcome outcome = Outcome.DONE;
 
-    /// In a cluster: whether it was refused before it was sent.
+    /// Whether the command was refused before it was sent to the log. Used only in a cluster.
     boolean refused;
 
     private Submission(
@@ -263,7 +267,7 @@ public final class Requests {
     /// Called by the applier when it has applied the command.
     void onApplied(Outcome result) {
       outcome = result;
-      // A command cannot wait for its turn as a read does.
+      // Unlike a read, a command cannot be deferred until there is room for its page.
       if (result instanceof Outcome.RetainedQueued queued && !queued.direct().isEmpty()) {
         if (pages().hasRoom()) {
           chargePage(bytesOf(queued.direct()));
@@ -309,15 +313,15 @@ public final class Requests {
     }
   }
 
-  /// A question about the state. It is answered after the commands of its batch, so it sees
-  /// everything that was submitted before. In a cluster, an immediate question does not wait for
-  /// these commands.
+  /// A query of the state. It runs after the commands of its batch, so it sees everything that was
+  /// submitted earlier. In a cluster, an immediate read does not wait for these commands.
   static final class Read<T> extends Request {
     private final Function<? super State, T> question;
     private final Consumer<T> listener;
     final boolean isImmediate;
     private boolean needsSync;
-    private @Nullable ToLongFunction<T> size; // of a page; null: it never waits for its turn
+    // measures a page; if null, the read is never deferred
+    private @Nullable ToLongFunction<T> size;
     private @Nullable T found;
 
     private Read(
@@ -369,10 +373,10 @@ public final class Requests {
 
   final class LoopLane implements Lane {
     private final Executor loop;
-    private List<Request> gathered = new ArrayList<>(); // in this turn; the loop's
-    private long offeredInTurn; // bytes; the loop's
-    private long submittedInTurn; // bytes; the loop's
-    private @Nullable List<Request> answers; // of this batch; the applier's
+    private List<Request> gathered = new ArrayList<>(); // requests of this turn; owned by the loop
+    private long offeredInTurn; // bytes; owned by the loop
+    private long submittedInTurn; // bytes; owned by the loop
+    private @Nullable List<Request> answers; // responses of this batch; owned by the applier
 
     LoopLane(Executor loop) {
       this.loop = loop;
@@ -488,7 +492,8 @@ public final class Requests {
           found);
     }
 
-    /// Waits for the commands in flight, so that a node that is behind returns no old values.
+    /// Reads a page of retained messages. The read waits for the commands in flight, so that a node
+    /// that is behind does not return stale values.
     private <T> void readRetainedPage(
         Function<State, T> query, ToLongFunction<T> size, Consumer<T> answer) {
       readPage(false, query, size, answer);
@@ -530,7 +535,8 @@ public final class Requests {
       submittedInTurn = 0;
       boolean canWait = areOnlyAcknowledgements(batch);
       arrived.add(batch);
-      if (!canWait || !isPolling) { // read after the add, so that a last poll finds the batch
+      // read isPolling after the add, so that the last poll finds the batch
+      if (!canWait || !isPolling) {
         wake();
       }
     }

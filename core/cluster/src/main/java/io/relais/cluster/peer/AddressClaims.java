@@ -10,20 +10,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells a member that has moved from a clone of it. A node whose address differs from the roster
-/// claims the new address at each other node. The claim is refused while another process answers as
-/// that member at the known address.
+/// Distinguishes a member that has moved from a clone of that member. A node whose address differs
+/// from the roster sends a claim for the new address to each other node. The claim is refused while
+/// another process responds as that member at the known address.
 ///
 /// Owner: any thread.
 public final class AddressClaims {
   private static final Logger LOG = LoggerFactory.getLogger(AddressClaims.class);
 
-  /// Queries whichever node has an address.
+  /// Queries whichever node is at a given address.
   public interface Probe {
     Presence at(InetSocketAddress address) throws IOException;
   }
 
-  /// A process that says that it is a member of a cluster.
+  /// A process that claims to be a member of a cluster.
   ///
   /// @param process see [Health#process]
   public record Claimant(String cluster, String node, long process) {
@@ -32,9 +32,9 @@ public final class AddressClaims {
     }
   }
 
-  /// A refused claim of another node.
+  /// A claim of another node that was refused.
   ///
-  /// @param address where the clone runs
+  /// @param address the address of the clone
   public record Clone(String address, long refusedNanos) {}
 
   private final Probe probe;
@@ -48,9 +48,10 @@ public final class AddressClaims {
     this.clock = clock;
   }
 
-  /// Decides about the claim of another node. This can take two seconds.
+  /// Accepts or refuses the claim of another node. This can take two seconds.
   ///
-  /// @return the address at which the real member answers, or an empty string to accept the claim
+  /// @return the address at which the real member responds, or an empty string if the claim is
+  ///   accepted
   public String judge(Claimant claimant, InetSocketAddress claimed, InetSocketAddress known) {
     if (!hasDuplicateAt(known, claimant)) {
       return "";
@@ -73,8 +74,8 @@ public final class AddressClaims {
     return Map.copyOf(clones);
   }
 
-  /// Checks whether another process answers at the address that the roster has for this node. This
-  /// also finds the original of a clone whose settings are unchanged.
+  /// Checks whether another process responds as this node at the address that the roster lists for
+  /// this node. This also lets a clone with unchanged settings detect its original.
   public void checkOwnSeat(Presence self) {
     Roster.Seat seat = self.roster().seats().get(self.node());
     if (seat != null && hasDuplicateAt(seat.address(), Claimant.of(self))) {
@@ -100,6 +101,8 @@ public final class AddressClaims {
     return seat != null && !seat.isAt(address);
   }
 
+  /// Records another node's response to this node's claim.
+  ///
   /// @param response the result of [#judge] on the other node
   public void onAnswer(String other, String response) {
     if (response.isEmpty()) {
@@ -109,14 +112,15 @@ public final class AddressClaims {
     }
   }
 
-  /// Whether another node still has to answer the claim of this node. Older versions never answer.
+  /// Whether another node still has to respond to this node's claim. Nodes of older versions never
+  /// respond.
   public boolean awaits(Presence other, String node, InetSocketAddress address) {
     return other.health().isKnown()
         && isNeededBy(other, node, address)
         && !acceptedBy.contains(other.node());
   }
 
-  /// If this node is a clone, the address of the real member. Otherwise null.
+  /// Returns the address of the real member if this node is a clone, otherwise null.
   public @Nullable String original() {
     return original;
   }

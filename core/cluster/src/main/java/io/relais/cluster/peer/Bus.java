@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/// Carries frames between the nodes of a cluster, for everything that can get lost. Each pair of
-/// nodes has one link. Frames on a link arrive in the order in which they were sent, until the link
-/// breaks.
+/// Carries frames between the nodes of a cluster, for all traffic that is allowed to get lost. Each
+/// pair of nodes has one link. Frames on a link arrive in the order in which they were sent, until
+/// the link breaks.
 public interface Bus {
   /// The bus of a single node.
   Bus NONE =
@@ -28,10 +28,11 @@ public interface Bus {
         public void close() {}
       };
 
-  /// Learns what happens on the links. The calls for one node come one after another, on a thread
-  /// of its link. While a call runs, nothing more is read from that link.
+  /// Receives the events of the links. The calls for one node are sequential, and run on a thread
+  /// of that node's link. While a call runs, nothing more is read from that link.
   interface Receiver {
-    /// A link is open. Nothing that was sent earlier will arrive any more.
+    /// Called when a link has opened. No frame that was sent on an earlier link will arrive after
+    /// this call.
     void opened(String node);
 
     void received(String node, byte[] frame);
@@ -39,27 +40,29 @@ public interface Bus {
     void closed(String node);
   }
 
-  /// The other members at this moment. The set never changes, and is cheap to get. Any thread. A
-  /// new member is in it before this node applies the first entry that the member has proposed.
+  /// Returns the other current members, as an immutable set. This is cheap, and may be called from
+  /// any thread. A new member is in the set before this node applies the first entry that the
+  /// member has proposed.
   Set<String> nodes();
 
-  /// Starts to open links. Until then, other nodes are turned away.
+  /// Starts to open links. Until this is called, links from other nodes are refused.
   void start(Receiver receiver);
 
-  /// Sends a frame. Any thread, without waiting.
+  /// Sends a frame. May be called from any thread, and does not block.
   ///
-  /// @param mayDrop whether the frame can be left out if the node does not keep up
-  /// @return false if there is no link, or if the frame was left out
+  /// @param mayDrop whether the frame may be dropped if the node does not keep up
+  /// @return false if there is no link, or if the frame was dropped
   boolean send(String node, byte[] frame, boolean mayDrop);
 
-  /// Asks another node. Any thread that may wait for a few seconds.
+  /// Sends a request to another node, and returns the response. May be called from any thread, and
+  /// may block for a few seconds.
   ///
-  /// @throws IOException if the node does not answer
+  /// @throws IOException if the node does not respond
   default byte[] ask(String node, byte[] request) throws IOException {
     throw new IOException(node + " does not accept requests");
   }
 
-  /// Answers the questions of other nodes from now on, each on its own thread.
+  /// Sets the handler for requests from other nodes. Each request is handled on its own thread.
   default void answerBy(UnaryOperator<byte[]> handler) {}
 
   void close();

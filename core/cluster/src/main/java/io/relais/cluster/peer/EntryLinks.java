@@ -11,19 +11,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings entries for the log to the leader. An entry may take any time, as long as it moves. The
-/// leader answers whether it has taken it, unless one of the two nodes has an older version.
+/// Sends log entries to the leader. A transfer may take any amount of time, as long as it makes
+/// progress. The leader responds with a receipt that says whether it has accepted the entry, unless
+/// one of the two nodes runs an older version.
 ///
-/// Owner: one thread sends, and one offers. Any thread may close. Limits: [#ENTRY_BYTES_MAX] for an
-/// entry.
+/// Owner: one thread sends, and one thread offers. Any thread may close. Limits: [#ENTRY_BYTES_MAX]
+/// per entry.
 final class EntryLinks {
   private static final Logger LOG = LoggerFactory.getLogger(EntryLinks.class);
   private static final int ENTRY_BYTES_MAX = 32 << 20;
 
-  private static final int OFFERED_BYTES_MAX = 16 * 1024; // an empty socket has room for it
+  private static final int OFFERED_BYTES_MAX = 16 * 1024; // fits into an empty socket buffer
   private static final int UNREAD_MAX = 256;
 
-  // The answers.
+  // The leader's response codes.
   private static final int READING = 0;
   private static final int TAKEN = 1;
   private static final int REFUSED = 2;
@@ -33,17 +34,18 @@ final class EntryLinks {
   private final Peers peers;
   private final Map<String, Open> links = new ConcurrentHashMap<>();
 
-  private final ReentrantLock sending = new ReentrantLock(); // guards the three below
-  private @Nullable Open proven; // the leader has taken the last entry that was sent on it
-  private byte @Nullable [] offered; // the last one since then
-  private int unread; // receipts on that link
+  private final ReentrantLock sending = new ReentrantLock(); // guards the three fields below
+  private @Nullable Open proven; // the link whose last entry the leader accepted
+  private byte @Nullable [] offered; // the last entry offered on that link
+  private int unread; // the number of unread receipts on that link
 
   EntryLinks(Peers peers) {
     this.peers = peers;
   }
 
-  /// Writes a small entry, and leaves its receipt unread. Call this only after the entry before it
-  /// has appeared in the log: the leader has then read all that was written, so this cannot block.
+  /// Writes a small entry without reading its receipt. Call this only after the previous entry has
+  /// appeared in the log. The leader has then read everything that was written, so the write cannot
+  /// block.
   boolean offer(String leader, byte[] entry) {
     if (entry.length > OFFERED_BYTES_MAX || !sending.tryLock()) {
       return false;
@@ -114,9 +116,9 @@ final class EntryLinks {
     return response == TAKEN ? Receipt.TAKEN : Receipt.REFUSED;
   }
 
-  /// The other end. It runs until the connection ends.
+  /// Receives entries on the leader's end of a connection, until the connection closes.
   static void receive(Link link, boolean isAnswered, Predicate<byte[]> log) throws IOException {
-    link.socket.setSoTimeout(0); // entries come when there are some
+    link.socket.setSoTimeout(0); // no timeout, because the sender may be idle
     while (true) {
       if (isAnswered) {
         answer(link, log.test(readInParts(link)) ? TAKEN : REFUSED);
@@ -126,8 +128,8 @@ final class EntryLinks {
     }
   }
 
-  /// Gives signs of life, because much of the entry can still be on its way when the other node has
-  /// written all of it.
+  /// Reads an entry, and sends progress signals while doing so, because much of the entry can still
+  /// be in transit after the sender has written all of it.
   private static byte[] readInParts(Link link) throws IOException {
     return link.readFully(link.readLength(ENTRY_BYTES_MAX), () -> answer(link, READING));
   }

@@ -6,17 +6,19 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The part of a [Presence] by which the nodes recognize a sick one.
+/// The part of a [Presence] that lets other nodes detect an unhealthy node.
 ///
-/// @param process a random number that tells two processes with the same node name apart
-/// @param isDamaged whether its data is damaged or wrong, and it has not finished the repair
-/// @param wasRepaired whether it has recently replaced damaged data with a copy
-/// @param hasSteppedAside whether it takes no part in the log, because its disk is nearly full
-/// @param diskWaitMillis how long its log has lately waited for its disk
-/// @param milestones some of the entries that it has applied, including the last one
-/// @param logTimeMillis its current log time; 0: it is still starting, or has version 1.2
-/// @param lastEntryAtStart the last entry that its files had or should have had at its start; -1:
-///   unknown
+/// @param process a random number that distinguishes two processes with the same node name
+/// @param isDamaged whether the node's data is damaged or wrong, and the repair has not finished
+/// @param wasRepaired whether the node has recently replaced damaged data with a copy
+/// @param hasSteppedAside whether the node takes no part in the log, because its disk is nearly
+///   full
+/// @param diskWaitMillis how long the node's log has recently had to wait for the disk
+/// @param milestones some of the entries that the node has applied, including the last one
+/// @param logTimeMillis the node's current log time, or 0 if the node is still starting or runs
+///   version 1.2
+/// @param lastEntryAtStart the index of the last entry that the node's files had, or should have
+///   had, at startup, or -1 if unknown
 public record Health(
     long process,
     boolean isDamaged,
@@ -26,7 +28,7 @@ public record Health(
     List<Milestone> milestones,
     long logTimeMillis,
     long lastEntryAtStart) {
-  /// Of a node up to version 1.1, which does not report its health.
+  /// The value for a node of version 1.1 or older, which does not report its health.
   public static final Health UNKNOWN = new Health(0, false, false, false, 0, List.of(), 0, -1);
 
   public boolean isKnown() {

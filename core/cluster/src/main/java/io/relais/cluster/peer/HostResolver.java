@@ -24,10 +24,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Resolves the host names of the members, so that a DNS outage does not separate nodes that can
-/// still reach each other. A name with a known address is resolved at once to that address, and
-/// looked up again in the background. A lookup that fails or hangs changes nothing.
+/// still reach each other. A name with a cached address resolves immediately to that address, and
+/// is looked up again in the background. A lookup that fails or hangs leaves the cache unchanged.
 ///
-/// Owner: its monitor. Limits: one lookup at a time for each name, and [#HOSTS_MAX] names.
+/// Owner: its monitor. Limits: one lookup at a time per name, and [#HOSTS_MAX] names.
 public final class HostResolver {
   private static final Logger LOG = LoggerFactory.getLogger(HostResolver.class);
   private static final long REFRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -57,7 +57,7 @@ public final class HostResolver {
   private final LinkedHashMap<String, Host> hosts = new LinkedHashMap<>(16, 0.75f, true);
 
   /// @param known the addresses from an earlier run of the node
-  /// @param storage gets all addresses after a change, on the thread of the lookup
+  /// @param storage receives all addresses after each change, on the lookup's thread
   public HostResolver(
       Dns dns,
       Map<String, InetAddress> known,
@@ -69,7 +69,7 @@ public final class HostResolver {
     known.forEach((name, address) -> host(name).address = address);
   }
 
-  /// The [Dns] of the operating system.
+  /// Implements [Dns] with the resolver of the operating system.
   public static CompletableFuture<InetAddress> lookUpInSystem(String host) {
     return CompletableFuture.supplyAsync(
         () -> {
@@ -82,7 +82,8 @@ public final class HostResolver {
         LOOKUP_THREADS);
   }
 
-  /// The result is complete at once, unless the name has never been resolved.
+  /// Resolves a host name. The returned future is already complete, unless the name has never been
+  /// resolved.
   public CompletableFuture<InetAddress> resolve(String name) {
     if (isLiteral(name)) {
       return parse(name);
@@ -105,13 +106,14 @@ public final class HostResolver {
     }
   }
 
-  /// Waits for [#resolve].
+  /// Like [#resolve], but blocks until the address is known or the timeout expires.
   InetSocketAddress resolve(InetSocketAddress address, Duration timeout) throws IOException {
     return new InetSocketAddress(
         await(resolve(address.getHostString()), address, timeout), address.getPort());
   }
 
-  /// Prefers a new lookup to the known address, for a caller that cannot try again.
+  /// Like [#resolve], but prefers a new lookup to the cached address. Meant for callers that cannot
+  /// retry.
   InetSocketAddress resolveAnew(InetSocketAddress address, Duration timeout) throws IOException {
     String name = address.getHostString();
     if (!isLiteral(name)) {
@@ -143,11 +145,11 @@ public final class HostResolver {
     return host(name).address;
   }
 
-  /// @return the newest lookup, which this call starts if it is due
+  /// Returns the newest lookup of the name, after starting a new one if it is due.
   private CompletableFuture<InetAddress> refresh(String name) {
     var next = new CompletableFuture<InetAddress>();
     CompletableFuture<InetAddress> recent = recentOrReplace(name, next);
-    if (recent == null) { // outside of the monitor, because the result may be there at once
+    if (recent == null) { // outside the monitor, because the lookup may complete immediately
       var unused =
           dns.lookUp(name)
               .whenComplete((address, failure) -> onResult(name, address, failure, next));
@@ -155,7 +157,7 @@ public final class HostResolver {
     return recent == null ? next : recent;
   }
 
-  /// @return the lookup that is running or has just ended; null: `next` has replaced it
+  /// @return the lookup that is running or has just finished, or null if `next` has replaced it
   private synchronized @Nullable CompletableFuture<InetAddress> recentOrReplace(
       String name, CompletableFuture<InetAddress> next) {
     Host host = host(name);
@@ -192,7 +194,7 @@ public final class HostResolver {
       lookup.complete(address);
     }
     if (hasChanged) {
-      synchronized (storage) { // not the monitor, because a disk can hang too
+      synchronized (storage) { // a separate lock, because a disk write can hang too
         storage.accept(addresses());
       }
     }

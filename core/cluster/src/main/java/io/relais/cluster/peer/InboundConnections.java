@@ -8,15 +8,15 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The connections that others have opened to this node. If there are too many of one kind, the
-/// newest takes the place of the oldest. So nobody can keep nodes out by holding connections, and a
-/// node that restarts need not wait until its old ones have ended.
+/// Tracks the incoming connections of this node. If there are too many of one kind, the newest
+/// connection evicts the oldest. So nobody can lock nodes out by holding connections open, and a
+/// node that restarts does not have to wait for its old connections to close.
 ///
 /// Owner: its lock.
 final class InboundConnections implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(InboundConnections.class);
 
-  private final Map<Socket, String> kinds = new LinkedHashMap<>(); // the oldest first
+  private final Map<Socket, String> kinds = new LinkedHashMap<>(); // oldest first
 
   /// Adds a connection, or changes its kind.
   synchronized void enter(Socket socket, String kind, int maxConnections) {

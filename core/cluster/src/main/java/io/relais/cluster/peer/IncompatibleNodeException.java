@@ -11,7 +11,7 @@ final class IncompatibleNodeException extends IOException {
     super(message);
   }
 
-  /// @param node its name or address
+  /// @param node the name or address of the other node
   static void check(String node, ClusterFormats other, ClusterFormats local)
       throws IncompatibleNodeException {
     if (!local.worksWith(other)) {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A connection to another node.
 ///
-/// Owner: one thread reads, and one writes. Any thread may call [#isStuck]. Limits: a read waits
-/// for [#TIMEOUT_MILLIS] unless its owner sets another time.
+/// Owner: one thread reads, and one thread writes. Any thread may call [#isStuck]. Limits: a read
+/// times out after [#TIMEOUT_MILLIS], unless the owner sets a different timeout.
 final class Link {
   static final int BUFFER_BYTES = 64 * 1024;
   private static final int PART_BYTES = 256 * 1024;
@@ -25,10 +25,10 @@ final class Link {
   private static final int NAME_BYTES_MAX = 1_000;
 
   final Socket socket;
-  final Socket plain; // without TLS. Closing it never waits
+  final Socket plain; // the socket below TLS; closing it never blocks
   final DataInputStream in;
   final DataOutputStream out;
-  private volatile long writesSinceNanos; // 0: it does not
+  private volatile long writesSinceNanos; // 0 while no write is in progress
 
   Link(Socket plain, @Nullable NodeTls tls, boolean isClient) throws IOException {
     this.plain = plain;
@@ -41,7 +41,7 @@ final class Link {
             new BufferedOutputStream(new Parts(socket.getOutputStream()), BUFFER_BYTES));
   }
 
-  /// Writes in parts, to tell a slow network from one that takes nothing.
+  /// Writes in chunks, so that a slow network can be distinguished from a stalled one.
   private final class Parts extends FilterOutputStream {
     Parts(OutputStream to) {
       super(to);
@@ -57,7 +57,7 @@ final class Link {
     }
   }
 
-  /// Whether a write has made no progress for a long time. Sockets have no limit for that.
+  /// Whether a write has made no progress for a long time. Sockets have no write timeout.
   boolean isStuck() {
     long since = writesSinceNanos;
     return since != 0 && System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
@@ -67,8 +67,9 @@ final class Link {
     void run() throws IOException;
   }
 
-  /// Reads on a platform thread, and waits until that ends. For what clients wait for: a virtual
-  /// thread learns of each input through a poller, which costs one more switch of threads.
+  /// Runs a read loop on a platform thread, and waits until it finishes. Use this for input that
+  /// clients are waiting for. A virtual thread is woken through a poller for each input, which
+  /// costs an extra thread switch.
   static void readPromptly(String name, Reading reading) throws IOException {
     var ended = new CompletableFuture<@Nullable Throwable>();
     Thread.ofPlatform()
@@ -91,7 +92,8 @@ final class Link {
     }
   }
 
-  /// Reads a length, and as many bytes. A length alone takes little memory.
+  /// Reads a length-prefixed byte array. The declared length alone allocates little memory, because
+  /// the array grows as the bytes arrive.
   byte[] read(int maxBytes) throws IOException {
     return readFully(readLength(maxBytes));
   }
@@ -116,7 +118,7 @@ final class Link {
     }
     for (int done = bytes.length; done < length; done += PART_BYTES) {
       betweenParts.run();
-      if (done == bytes.length) { // in large steps, so that the old array adds little
+      if (done == bytes.length) { // grow in large steps, so that the old array adds little memory
         bytes = Arrays.copyOf(bytes, done >= length / 16 ? length : 2 * done);
       }
       in.readFully(bytes, done, Math.min(length - done, PART_BYTES));
@@ -124,8 +126,8 @@ final class Link {
     return bytes;
   }
 
-  /// Reads a name. Checks its length first, because `readUTF` takes seven times as much memory
-  /// before anything has arrived.
+  /// Reads a name. Checks its length first, because `readUTF` allocates seven times the declared
+  /// length before any data has arrived.
   String readName() throws IOException {
     in.mark(Short.BYTES);
     int length = in.readUnsignedShort();

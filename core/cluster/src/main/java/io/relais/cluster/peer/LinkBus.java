@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The [Bus] over TCP. Of each two nodes, the one whose name comes first opens the connection.
+/// The [Bus] over TCP. In each pair of nodes, the node whose name sorts first opens the connection.
 ///
-/// Owner: any thread. Each link has two threads: one reads, one writes. Limits:
-/// [#WAITING_BYTES_MAX] wait for a slow node. Frames that must not be dropped can exceed that. If
-/// [#BEHIND_BYTES_MAX] of them wait, the link is closed, and both nodes start again.
+/// Owner: any thread. Each link has a reader thread and a writer thread. Limits: up to
+/// [#WAITING_BYTES_MAX] are queued for a slow node. Frames that must not be dropped can exceed that
+/// limit. If [#BEHIND_BYTES_MAX] of them are queued, the link is closed, and both nodes start over
+/// with a new link.
 final class LinkBus implements Bus {
   private static final Logger LOG = LoggerFactory.getLogger(LinkBus.class);
   private static final long WAITING_BYTES_MAX = 16 << 20;
@@ -31,22 +32,23 @@ final class LinkBus implements Bus {
   private static final long DIALS_EACH_MILLIS = 250;
   private static final byte[] SIGN_OF_LIFE = {};
 
-  /// The place of another node. It has one link at a time.
+  /// The link state for one other node, which has at most one link at a time.
   private static final class Other {
     final ReentrantLock inUse = new ReentrantLock();
     volatile @Nullable Waiting open;
-    boolean isDialed; // guarded by the bus
+    boolean isDialed; // guarded by the LinkBus monitor
   }
 
-  /// What waits to be written to a link.
+  /// The frames that are queued for a link.
   private static final class Waiting {
     final Link link;
     final LinkedBlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
     final AtomicLong bytes = new AtomicLong();
-    volatile boolean greeted; // what the other node sends first has arrived
+    volatile boolean greeted; // the other node's initial frames have arrived
 
-    /// There is no limit while the receiver sends what the other node must know first. Otherwise, a
-    /// node with more than that could never open a link.
+    /// The limit for the queued bytes. There is no limit while this node queues its initial frames
+    /// in `Receiver.opened`. Otherwise, a node with more initial data than the limit could never
+    /// open a link.
     volatile long bytesMax = Long.MAX_VALUE;
 
     Waiting(Link link) {
@@ -56,19 +58,19 @@ final class LinkBus implements Bus {
 
   /// Opens connections to other nodes.
   interface Dialer {
-    /// For a link.
+    /// Opens a connection for a link.
     Link dial(String node) throws IOException;
 
-    /// A link has ended, perhaps with the process of the other node.
+    /// Called when a link has closed, possibly because the other node's process has exited.
     default void onBroken(String node) {}
 
-    /// For one question.
+    /// Opens a connection for a single request, and returns the response.
     byte[] ask(String node, byte[] request) throws IOException;
   }
 
   private final String own;
   private final Dialer dialer;
-  // Former members stay, so that the links of one name never overlap.
+  // Former members stay in the map, so that two links for the same name never overlap.
   private final Map<String, Other> others = new ConcurrentHashMap<>();
   private volatile Set<String> nodes = Set.of();
   private volatile @Nullable Receiver receiver;
@@ -80,7 +82,7 @@ final class LinkBus implements Bus {
     this.dialer = dialer;
   }
 
-  /// Opens links to new members, and closes those of former ones.
+  /// Opens links to new members, and closes the links to former members.
   synchronized void setNodes(Set<String> all) {
     Set<String> now = new TreeSet<>(all);
     now.remove(own);
@@ -160,16 +162,17 @@ final class LinkBus implements Bus {
       LOG.debug("The link to {} is open", node);
       try {
         frameReceiver.opened(node);
-        waiting.frames.add(SIGN_OF_LIFE); // the first one ends the greeting
+        waiting.frames.add(SIGN_OF_LIFE); // the first heartbeat ends the initial frames
         waiting.bytesMax = waiting.bytes.get() + BEHIND_BYTES_MAX;
         Link.readPromptly("relais-bus-from-" + node, () -> read(node, waiting, frameReceiver));
       } catch (IOException e) {
         LOG.debug("The link to {} has broken: {}", node, e.toString());
-      } catch (RuntimeException e) { // must not keep the nodes apart for good
+      } catch (RuntimeException e) { // must not disconnect the nodes permanently
         LOG.error("Reopening the link to {} because of an internal error", node, e);
       } finally {
         other.open = null;
-        close(link); // an interrupt ends no blocked write, and closing TLS would wait for that
+        // an interrupt does not abort a blocked write, and closing TLS would wait for the write
+        close(link);
         writer.interrupt();
         dialer.onBroken(node);
         frameReceiver.closed(node);
@@ -185,7 +188,7 @@ final class LinkBus implements Bus {
       byte[] frame = waiting.link.read(FRAME_BYTES_MAX);
       if (frame.length > 0) {
         frameReceiver.received(node, frame);
-      } else { // a sign of life
+      } else { // a heartbeat
         waiting.greeted = true;
       }
     }

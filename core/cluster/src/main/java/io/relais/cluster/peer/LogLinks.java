@@ -7,12 +7,15 @@ import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The connections over which the nodes keep their log. The log decides what the frames mean.
+/// The connections over which the nodes replicate their log. The log implementation defines the
+/// meaning of the frames.
 ///
 /// Owner: any thread.
 public interface LogLinks {
-  /// Owner: one thread receives. Any thread may send or close. Limits: it is closed if the other
-  /// node takes nothing for ten seconds.
+  /// One connection to another node.
+  ///
+  /// Owner: one thread receives. Any thread may send or close. Limits: the connection is closed if
+  /// the other node accepts no data for ten seconds.
   interface Line extends AutoCloseable {
     void send(byte[] frame) throws IOException;
 
@@ -23,10 +26,10 @@ public interface LogLinks {
       send(frame.toByteArray());
     }
 
-    /// @param timeout zero: none
+    /// @param timeout how long to wait for the frame, or zero for no limit
     byte[] receive(int bytesMax, Duration timeout) throws IOException;
 
-    /// Never waits.
+    /// Closes the connection. Never blocks.
     @Override
     void close();
   }
@@ -36,16 +39,16 @@ public interface LogLinks {
     void writeTo(OutputStream out) throws IOException;
   }
 
-  /// Answers on a connection until it ends.
+  /// Serves an incoming connection until it closes.
   interface Server {
     void serve(Line line) throws IOException;
   }
 
   Line open(String member) throws IOException;
 
-  /// @param server null: connections are refused
+  /// @param server the handler for incoming connections, or null to refuse them
   void serveBy(@Nullable Server server);
 
-  /// The members that run a version without these connections.
+  /// Returns the members that run a version without these connections.
   Set<String> older();
 }

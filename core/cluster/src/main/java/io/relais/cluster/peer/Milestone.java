@@ -1,9 +1,9 @@
 package io.relais.cluster.peer;
 
-/// An entry of the log that a node has applied. Applied entries are committed, so along one log,
-/// terms and log times never decrease. Two milestones that violate this come from different logs.
+/// A log entry that a node has applied. Applied entries are committed, so within one log, terms and
+/// log times never decrease. Two milestones that violate this rule come from different logs.
 ///
-/// @param logTimeMillis of the state, after the entry
+/// @param logTimeMillis the log time of the state after the entry was applied
 public record Milestone(long term, long index, long logTimeMillis) {
   public boolean contradicts(Milestone other) {
     if (index == other.index) {

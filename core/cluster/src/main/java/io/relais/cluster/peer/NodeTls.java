@@ -17,22 +17,22 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import javax.security.auth.x500.X500Principal;
 
-/// The certificate of a node, and the authority of its cluster. Nodes talk by TLS 1.3, and both
-/// sides show a certificate. Each certificate of the authority belongs to a node, so its name does
-/// not matter.
+/// The certificate of a node, and the certificate authority (CA) of its cluster. Nodes communicate
+/// over TLS 1.3, and both sides present a certificate. Every certificate that the CA issues belongs
+/// to a node, so the name in the certificate is not checked.
 ///
-/// @param keys can change its certificate at any time, as `trust` can change the authority
+/// @param keys provides the node's certificate, which can change at any time
+/// @param trust provides the CA, which can also change at any time
 public record NodeTls(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {
   private static final String[] VERSIONS = {"TLSv1.3"};
   private static final Comparator<X509Certificate> BY_END =
       Comparator.comparing(certificate -> certificate.getNotAfter().toInstant());
 
-  /// Of the certificates that this node shows and the authority behind them, the one that ends
-  /// first.
+  /// Returns the certificate that expires first, among this node's certificate chain and its CA.
   public X509Certificate firstToExpire() {
     List<X509Certificate> chain = new ArrayList<>(List.of(keys.getCertificateChain("")));
     X500Principal issuer = chain.getLast().getIssuerX500Principal();
-    // While the authority changes, two of them can have the same name.
+    // During a CA rotation, two CA certificates can have the same name.
     Stream.of(trust.getAcceptedIssuers())
         .filter(issuerCertificate -> issuerCertificate.getSubjectX500Principal().equals(issuer))
         .max(BY_END)
@@ -40,7 +40,7 @@ public record NodeTls(X509ExtendedKeyManager keys, X509ExtendedTrustManager trus
     return Collections.min(chain, BY_END);
   }
 
-  /// Encrypts an open connection. The handshake takes place when it is first used.
+  /// Wraps an open connection in TLS. The handshake takes place when the connection is first used.
   Socket secure(Socket plain, boolean isClient) throws IOException {
     SSLContext context;
     try {

@@ -18,10 +18,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What this node knows about the other members: where they are, whether they answer, and what they
-/// say. It has no threads and no sockets. [Peers] calls [#checkRound] for each member in turn.
+/// What this node knows about the other members: their addresses, whether they respond, and the
+/// status that they report. This class has no threads and no sockets. [Peers] calls [#checkRound]
+/// repeatedly for each member.
 ///
-/// Owner: any thread, but only one checks each member in rounds.
+/// Owner: any thread, but only one thread runs the rounds for each member.
 public final class PeerChecks {
   private static final Logger LOG = LoggerFactory.getLogger(PeerChecks.class);
   private static final Duration WARNS_EACH = Duration.ofSeconds(30);
@@ -32,13 +33,14 @@ public final class PeerChecks {
 
     /// Makes another node call [PeerChecks#onAddressClaim].
     ///
-    /// @return its result. An older version has none, which counts as accepted
+    /// @return the result of that call. An older version returns no result, which counts as
+    ///   acceptance
     String claimAddress(Presence other, InetSocketAddress localAddress) throws IOException;
 
     /// Closes the connections that lead to the former address of a member.
     void onMoved(String other);
 
-    /// Lets the next round for a member begin early.
+    /// Starts the next round for a member early.
     void checkSoon(String other);
   }
 
@@ -69,7 +71,7 @@ public final class PeerChecks {
     this.warnings = new Interval(clock, WARNS_EACH);
   }
 
-  /// @param members including this node
+  /// @param members the addresses of all members, including this node
   public synchronized void setMembers(Map<String, InetSocketAddress> members) {
     for (String former : addresses.keySet()) {
       if (!members.containsKey(former)) {
@@ -101,13 +103,13 @@ public final class PeerChecks {
     return written;
   }
 
-  /// Looks for a member at this address too, whenever it does not answer at the known one.
+  /// Adds an address to try whenever the member does not respond at its known address.
   public void addFallbackAddress(String member, InetSocketAddress address) {
     otherAddresses.put(member, address);
     network.checkSoon(member);
   }
 
-  /// @param listener gets each member that answers at another address than the known one
+  /// @param listener called for each member that responds at a different address than the known one
   public void whenFound(BiConsumer<String, InetSocketAddress> listener) {
     found = listener;
   }
@@ -117,7 +119,7 @@ public final class PeerChecks {
     return Map.copyOf(present);
   }
 
-  /// Null if the member did not answer last time.
+  /// Returns the member's last reported status, or null if it did not respond to the last check.
   public @Nullable Presence present(String other) {
     return present.get(other);
   }
@@ -138,7 +140,8 @@ public final class PeerChecks {
     return claims;
   }
 
-  /// Checks a member, looks for it elsewhere if it is silent, and notices a new IP address.
+  /// Checks a member, tries its fallback address if it is silent, and detects a change of its IP
+  /// address.
   ///
   /// @param probe queries the member at its known address
   public void checkRound(String other, AddressClaims.Probe probe) {
@@ -168,7 +171,8 @@ public final class PeerChecks {
       Presence presence = network.at(at);
       if (presence.node().equals(other) && isSameCluster(presence)) {
         found.accept(other, at);
-        otherAddresses.put(other, known); // if other nodes refuse the move, the member stays there
+        // if other nodes refuse the move, the member keeps its old address
+        otherAddresses.put(other, known);
         network.onMoved(other);
         network.checkSoon(other);
       }
@@ -183,7 +187,7 @@ public final class PeerChecks {
 
   /// Queries a member at its known address.
   ///
-  /// @return empty if it does not answer
+  /// @return the member's status, or empty if it does not respond
   public Optional<Presence> check(String other, AddressClaims.Probe probe) {
     try {
       Presence presence = probe.at(address(other));
@@ -223,7 +227,8 @@ public final class PeerChecks {
     }
   }
 
-  /// @param isRefused whether its machine has said that nobody listens
+  /// @param isRefused whether the member's host refused or closed the connection, as opposed to a
+  ///   timeout
   private void onSilent(String other, boolean isRefused) {
     boolean wasPresent = present.remove(other) != null;
     silentSinceNanos.putIfAbsent(other, clock.nanos());
@@ -232,8 +237,9 @@ public final class PeerChecks {
     }
   }
 
-  /// The log cannot tell every node about a change. A removed node gets no more entries, and one
-  /// that was away may need a checkpoint from a leader that it does not know.
+  /// Passes the newer roster to whichever node has the older one. The log cannot inform every node
+  /// of a change: a removed node receives no more entries, and a node that was offline may need a
+  /// checkpoint from a leader that it does not know.
   private void exchangeRosters(Presence other) throws IOException {
     Roster localRoster = duties.presence().roster();
     if (other.roster().version() > localRoster.version()) {
@@ -243,7 +249,8 @@ public final class PeerChecks {
     }
   }
 
-  /// A node that has moved can store its new address only after the leader has reached it there.
+  /// Announces this node's address to a member whose roster has a different one. A node that has
+  /// moved can store its new address only after the leader has reached it there.
   private void claimOwnAddress(Presence other) throws IOException {
     InetSocketAddress localAddress = address(node);
     if (AddressClaims.isNeededBy(other, node, localAddress)
@@ -252,7 +259,7 @@ public final class PeerChecks {
     }
   }
 
-  /// Another node says that it has moved.
+  /// Handles another node's claim that it has moved.
   ///
   /// @param process see [Health#process]
   /// @return see [AddressClaims#judge]
@@ -260,7 +267,7 @@ public final class PeerChecks {
       throws IOException {
     var claimant = new AddressClaims.Claimant(duties.presence().cluster(), other, process);
     InetSocketAddress known = address(other);
-    if (claimed.equals(known)) { // it repeats its claim until the roster has the address
+    if (claimed.equals(known)) { // the node repeats its claim until the roster has the address
       return "";
     }
     String refusal = claims.judge(claimant, claimed, known);
@@ -272,7 +279,7 @@ public final class PeerChecks {
     return refusal;
   }
 
-  /// From now on, silent members are not reported.
+  /// Stops reporting silent members.
   public void close() {
     closed = true;
   }

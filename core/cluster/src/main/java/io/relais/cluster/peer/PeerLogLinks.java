@@ -6,7 +6,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// [LogLinks] on the port of the [Peers], with their TLS and their checks of who connects.
+/// Implements [LogLinks] on the port of [Peers], which also provides TLS and checks the identity of
+/// connecting nodes.
 final class PeerLogLinks implements LogLinks {
   private record Open(Link link) implements LogLinks.Line {
     @Override

@@ -5,45 +5,45 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 
-/// What the decisions of a node need from the connections to the others. [Peers] implements it with
-/// sockets, and the simulation without.
+/// The view of the connections to other nodes that a node's decision logic needs. [Peers]
+/// implements it with sockets, and the simulation implements it without sockets.
 ///
 /// Owner: any thread.
 public interface PeerView {
-  /// What the nodes that answered last time say about themselves, by name.
+  /// Returns the status reported by each node that responded to its last check, keyed by node name.
   Map<String, Presence> present();
 
   /// Like [#present], but queries all nodes now. This takes a second or two if one is silent.
   Map<String, Presence> presentNow();
 
-  /// The members that answered last time with a format that does not fit, each with a message. They
-  /// are not [#present].
+  /// Returns the members whose last response had an incompatible format, each with an error
+  /// message. These members are not included in [#present].
   Map<String, String> incompatible();
 
-  /// Queries whichever node has this address.
+  /// Queries whichever node is at the given address.
   Presence presenceAt(InetSocketAddress address) throws IOException;
 
-  /// Whether a member has not answered for this time.
+  /// Whether a member has not responded for the given time.
   boolean isSilentFor(String other, Duration time);
 
-  /// Where the nodes reach each other, as `HOST:PORT`.
+  /// Returns the addresses at which the nodes reach each other, as `HOST:PORT`.
   Map<String, String> addresses();
 
-  /// Whether the link to a node is open, and what the node sends first on it has arrived.
+  /// Whether the link to a node is open, and that node's initial frames have arrived.
   boolean isLinked(String other);
 
   AddressClaims claims();
 
   /// Requests a change from another node, and waits until it is done.
   ///
-  /// @return why it is refused, or an empty string
+  /// @return the reason if the change was refused, otherwise an empty string
   String ask(String other, Peers.Change change, String member) throws IOException;
 
-  /// Sends an entry only if that cannot block. [Peers#sendEntry] with the same entry then gives the
-  /// receipt.
+  /// Sends an entry, but only if that cannot block. A later call of [Peers#sendEntry] with the same
+  /// entry returns the receipt.
   boolean offerEntry(String leader, byte[] entry);
 
-  /// Makes [Peers#sendEntry] return, because that node does not lead any more.
+  /// Aborts a pending [Peers#sendEntry] call, because its target is no longer the leader.
   void cancelEntry(String formerLeader);
 
   /// Cuts or restores the connections that carry the log. While they are cut, this node neither

@@ -27,84 +27,84 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The connections between the nodes of a cluster. A node opens a connection to send requests to
-/// another one, or to begin a link of the [Bus].
+/// another node, or to start a link of the [Bus].
 ///
-/// Owner: any thread. Each incoming connection has a virtual thread, and each other node a thread
-/// to check on it. Limits: [#STRANGERS_MAX] connections that have not said what they want, and a
-/// few of each node for each [Request]. A node that stops sending or reading in the middle of a
-/// request is disconnected, see [Link].
+/// Owner: any thread. Each incoming connection has a virtual thread, and each other node is checked
+/// by a dedicated thread. Limits: [#STRANGERS_MAX] connections that have not sent their request
+/// type yet, and a few connections per node for each [Request]. A node that stops sending or
+/// reading in the middle of a request is disconnected, see [Link].
 public final class Peers implements PeerView, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
 
-  /// The number of kinds of requests that this version knows.
+  /// The number of request types that this version supports.
   public static final int REQUESTS = Request.values().length;
 
-  /// A node that has not answered for this time is not merely busy.
+  /// A node that has not responded for this long is considered unreachable, rather than just busy.
   public static final Duration UNREACHABLE = Duration.ofSeconds(5);
 
   private static final int MAGIC = 0x52_4C_43_33; // RLC3. It stays the same in all formats
   private static final int STRANGERS_MAX = 64;
   private static final int BACKLOG = 1_000; // so that a flood does not keep nodes out
   private static final int CONNECT_MILLIS = 1_000;
-  private static final int ABOUT_MILLIS = 1_000; // an operator waits
+  private static final int ABOUT_MILLIS = 1_000; // short, because an operator is waiting
   private static final int ANSWER_MILLIS = 3_000;
   private static final int QUESTION_BYTES_MAX = 2 << 20;
   private static final int ANSWER_BYTES_MAX = 16 << 20;
-  private static final int CHANGE_MILLIS = 45_000; // a majority must agree
+  private static final int CHANGE_MILLIS = 45_000; // long, because a majority must agree
   private static final int CHECKS_EACH_MILLIS = 500;
-  private static final int CHECKS_APART_MILLIS = 20; // at least
-  private static final int CHECK_MILLIS = 1_000; // after that, the node counts as silent
+  private static final int CHECKS_APART_MILLIS = 20; // minimum time between checks
+  private static final int CHECK_MILLIS = 1_000; // after this timeout, the node counts as silent
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration BIND_LOOKUP_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration WARNS_EACH = Duration.ofSeconds(30);
 
-  /// What a node can ask another one to do. Each change concerns one member.
+  /// A change that one node can request from another. Each change concerns one member.
   public enum Change {
-    /// To the leader: the member has no data, so it must not vote.
+    /// Sent to the leader: the member has no data, so it must not vote.
     RESIGN,
-    /// To the leader: the member has resigned, and wants to copy the log and vote.
+    /// Sent to the leader: the member has resigned, and now wants to copy the log and vote.
     JOIN,
-    /// To the leader.
+    /// Sent to the leader: remove the member from the cluster.
     REMOVE,
-    /// To the leader: the member should lead instead.
+    /// Sent to the leader: transfer the leadership to the member.
     TRANSFER,
-    /// To the member itself.
+    /// Sent to the member itself: start draining.
     DRAIN,
-    /// To the member itself: it should accept clients again.
+    /// Sent to the member itself: accept clients again.
     RESUME,
-    /// To the leader: the disk of the member is nearly full, and it wants to leave the log to the
-    /// others.
+    /// Sent to the leader: the member's disk is nearly full, and the member wants to stop taking
+    /// part in the log.
     STEP_ASIDE
   }
 
-  /// Answers the requests of other nodes.
+  /// Handles the requests of other nodes.
   public interface Duties {
     Presence presence();
 
-    /// Another node sends an entry for the log, because it thinks that this node is the leader.
+    /// Handles a log entry from a node that believes that this node is the leader.
     ///
-    /// @return whether the log has taken it
-    /// @throws StoreException if it cannot be read
+    /// @return whether the log has accepted the entry
+    /// @throws StoreException if the entry cannot be read
     boolean onEntry(byte[] entry);
 
-    /// @return why the change is refused, or an empty string if it is done
+    /// @return the reason if the change was refused, or an empty string if it is done
     String onChange(Change change, String member);
 
-    /// Another node of this cluster knows these members.
+    /// Called with a roster that another node of this cluster has reported.
     default void onRoster(Roster roster) {}
 
-    /// The host name of a member now stands for another IP address.
+    /// Called when the host name of a member resolves to a different IP address.
     default void onMoved(String member) {}
 
-    /// A member answers again, or for the first time.
+    /// Called when a member responds again, or for the first time.
     default void onBack(String member) {}
 
-    /// The process of a member seems to have just ended, or the member has been silent for
-    /// [#UNREACHABLE]. Called again and again in that case.
+    /// Called when the process of a member seems to have just exited, and repeatedly once the
+    /// member has been silent for [#UNREACHABLE].
     default void onUnreachable(String member) {}
   }
 
-  /// Sent as its position in this list, so add new ones at the end.
+  /// The request types. A type is sent as its ordinal, so add new types at the end.
   enum Request {
     PRESENCE(STRANGERS_MAX),
     ENTRY(1),
@@ -120,7 +120,7 @@ public final class Peers implements PeerView, AutoCloseable {
     ADDRESS(8),
     LOG(8);
 
-    /// How many connections each node can have for this.
+    /// The maximum number of connections per node for this request type.
     final int connectionsMax;
 
     Request(int connectionsMax) {
@@ -141,14 +141,15 @@ public final class Peers implements PeerView, AutoCloseable {
   private final PeerLogLinks logLinks = new PeerLogLinks(this);
   private final Transfers transfers = new Transfers(this);
   private final Set<Link> watched = ConcurrentHashMap.newKeySet(); // closed if they are stuck
-  private final Map<String, Semaphore> wakes = new ConcurrentHashMap<>(); // for the checks
+  // wake the threads that check on the members
+  private final Map<String, Semaphore> wakes = new ConcurrentHashMap<>();
   private final InboundConnections guests = new InboundConnections();
   private volatile Supplier<String> about = () -> "";
   private volatile boolean closed;
-  private final Clock clock = Clock.SYSTEM; // as the timeouts of its sockets
+  private final Clock clock = Clock.SYSTEM; // real time, like the socket timeouts
   private final Interval warnings = new Interval(clock, WARNS_EACH);
 
-  /// For a node that does not remember IP addresses from one start to the next.
+  /// Creates an instance that does not remember IP addresses across restarts.
   public Peers(
       String node,
       InetSocketAddress bind,
@@ -165,11 +166,12 @@ public final class Peers implements PeerView, AutoCloseable {
         new HostResolver(HostResolver::lookUpInSystem, Map.of(), unused -> {}, Clock.SYSTEM));
   }
 
-  /// Starts to answer other nodes, and to check on them.
+  /// Starts to accept requests from other nodes, and to check on them.
   ///
-  /// @param addresses of all nodes, including this one
-  /// @param tls null: the connections are not encrypted
-  /// @throws IOException with the address and the problem
+  /// @param addresses the addresses of all nodes, including this one
+  /// @param tls the TLS configuration, or null if connections are not encrypted
+  /// @throws IOException if the address cannot be bound. The message names the address and the
+  ///   problem
   public Peers(
       String node,
       InetSocketAddress bind,
@@ -199,7 +201,7 @@ public final class Peers implements PeerView, AutoCloseable {
     acceptor = Threads.light().name("relais-peers").start(this::accept);
   }
 
-  /// Starts to talk to new members, and disconnects those that were removed. Does not wait.
+  /// Connects to new members, and disconnects members that were removed. Does not block.
   public synchronized void setMembers(Map<String, InetSocketAddress> members) {
     checks.setMembers(members);
     bus.setNodes(members.keySet());
@@ -217,7 +219,7 @@ public final class Peers implements PeerView, AutoCloseable {
     }
   }
 
-  /// Looks for a member at this address too, whenever it does not answer at the known one.
+  /// Adds an address to try whenever the member does not respond at its known address.
   public void addFallbackAddress(String member, InetSocketAddress address) {
     checks.addFallbackAddress(member, address);
   }
@@ -260,7 +262,7 @@ public final class Peers implements PeerView, AutoCloseable {
     return bus.isGreetedBy(other);
   }
 
-  // ---- which nodes are there
+  // ---- checking which nodes are reachable
 
   @Override
   public Map<String, Presence> present() {
@@ -272,13 +274,13 @@ public final class Peers implements PeerView, AutoCloseable {
     return checks.isSilentFor(other, time);
   }
 
-  /// Whether a node is present, and its version knows a request.
+  /// Whether a node is present, and its version supports the given request type.
   boolean knows(String other, Request request) {
     Presence presence = checks.present(other);
     return presence != null && request.ordinal() < presence.requests();
   }
 
-  /// The nodes that are present, and whose version does not know a request.
+  /// Returns the nodes that are present, but whose version does not support the given request type.
   Set<String> lacking(Request request) {
     Set<String> older = new TreeSet<>();
     for (Presence other : present().values()) {
@@ -296,7 +298,8 @@ public final class Peers implements PeerView, AutoCloseable {
 
   @Override
   public Map<String, Presence> presentNow() {
-    Map<String, Presence> now = new ConcurrentHashMap<>(); // older answers cannot overwrite these
+    // a separate map, which older responses cannot overwrite
+    Map<String, Presence> now = new ConcurrentHashMap<>();
     try (ExecutorService threads = Threads.onePerTask()) {
       bus.nodes()
           .forEach(
@@ -334,7 +337,7 @@ public final class Peers implements PeerView, AutoCloseable {
     }
   }
 
-  /// @param listener gets each member that answers at another address than the known one
+  /// @param listener called for each member that responds at a different address than the known one
   public void whenFound(BiConsumer<String, InetSocketAddress> listener) {
     checks.whenFound(listener);
   }
@@ -353,7 +356,7 @@ public final class Peers implements PeerView, AutoCloseable {
       return presence;
     }
     presence = presenceAt(address);
-    // Any other node would turn the watch away.
+    // Only a node that knows this node as a member of its cluster accepts the watch.
     if (presence.node().equals(other)
         && presence.roster().has(node)
         && checks.isSameCluster(presence)) {
@@ -420,10 +423,10 @@ public final class Peers implements PeerView, AutoCloseable {
 
   // ---- sending requests
 
-  /// Asks another node about itself.
+  /// Requests another node's description of itself.
   ///
-  /// @return empty if the node has not joined the cluster yet
-  /// @throws IOException if the other node does not answer
+  /// @return the description, or an empty string if the node has not joined the cluster yet
+  /// @throws IOException if the other node does not respond
   public String about(String other) throws IOException {
     Link link = open(other, Request.ABOUT);
     try (link.socket) {
@@ -499,7 +502,7 @@ public final class Peers implements PeerView, AutoCloseable {
 
   private Link open(String other, Request request) throws IOException {
     Link link = open(checks.address(other), request);
-    link.out.writeUTF(other); // another node may have its IP address by now
+    link.out.writeUTF(other); // another node may have taken over the IP address
     return link;
   }
 
@@ -524,9 +527,9 @@ public final class Peers implements PeerView, AutoCloseable {
     return ClusterFormats.OWN.writing(duties.presence().roster().format());
   }
 
-  // ---- answering requests
+  // ---- handling requests
 
-  /// Sets the answer to [#about] for the other nodes.
+  /// Sets the supplier of the description that other nodes request with [#about].
   public void tellAbout(Supplier<String> description) {
     about = description;
   }
@@ -556,13 +559,13 @@ public final class Peers implements PeerView, AutoCloseable {
       String other = link.readName();
       String cluster = link.readName();
       int kind = link.in.readUnsignedByte();
-      if (kind == Request.PRESENCE.ordinal()) { // also for nodes that are configured wrongly
+      if (kind == Request.PRESENCE.ordinal()) { // even misconfigured nodes get a response
         formats().write(link.out);
         duties.presence().write(link.out);
         link.out.flush();
         IncompatibleNodeException.check(other, formats, formats());
         if (checks.present(other) == null) {
-          checkSoon(other); // it has just started
+          checkSoon(other); // the other node has just started
         }
         return;
       }
@@ -572,10 +575,11 @@ public final class Peers implements PeerView, AutoCloseable {
       } else if (!link.readName().equals(node)) {
         warn("A request from node '{}' is not meant for this node", other);
       } else if (!cluster.equals(duties.presence().cluster())) {
-        if (!duties.presence().cluster().isEmpty()) { // else this node is about to join
+        if (!duties.presence().cluster().isEmpty()) { // otherwise this node is about to join
           warn("The node '{}' belongs to another cluster and was rejected", other);
         }
-      } else if (kind == Request.ROSTER.ordinal()) { // also from members that are new to this node
+        // also accepted from members that this node does not know yet
+      } else if (kind == Request.ROSTER.ordinal()) {
         duties.onRoster(Roster.decode(link.in.readUTF()));
       } else if (!checks.isMember(other)) {
         warn("The node '{}' is not a member of the cluster and was rejected", other);
@@ -608,7 +612,7 @@ public final class Peers implements PeerView, AutoCloseable {
     return other + " " + request;
   }
 
-  /// Warns from time to time only, because others try again and again.
+  /// Logs a rate-limited warning, because other nodes retry constantly.
   private void warn(String text, @Nullable Object... details) {
     if (warnings.tryStart()) {
       LOG.warn(text, details);
@@ -693,7 +697,8 @@ public final class Peers implements PeerView, AutoCloseable {
     guests.close();
   }
 
-  /// The address stays in use until the thread that waits in `accept` has woken up.
+  /// Waits for the acceptor thread, because the address stays in use until that thread has returned
+  /// from `accept`.
   private void awaitAcceptor() {
     try {
       if (!acceptor.join(Duration.ofSeconds(10))) {

@@ -12,20 +12,23 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a node tells about itself to any node that asks. A later version may add fields at the end.
+/// The status that a node reports about itself to any node that requests it. A later version may
+/// add fields at the end.
 ///
-/// @param cluster the id of its cluster. Empty: it has none yet
-/// @param hasLeader whether it knows a leader of that cluster
-/// @param isDiskFull whether all nodes must refuse messages, because its disk is nearly full
-/// @param roster the members of its cluster. Without a cluster, those of its configuration
-/// @param isServing whether it has started and does not drain
-/// @param clientAddress where clients reach it, as `HOST:PORT`. Empty: unknown
-/// @param clockAheadMillis how far its clock is ahead of that of the node that asks
-/// @param logType who keeps the log, like `raft` or `kafka`
-/// @param newestFormat the last cluster format that it can read
-/// @param applied the index of the last entry that it has applied; [#UNKNOWN]: it does not say
-/// @param requests the number of kinds of requests that it knows; 0: it does not say
-/// @param limits those that its configuration gives the store; null: it does not say, or not yet
+/// @param cluster the ID of the node's cluster, or an empty string if it has none yet
+/// @param hasLeader whether the node knows a leader of that cluster
+/// @param isDiskFull whether the node's disk is nearly full, so that all nodes must refuse messages
+/// @param roster the members of the node's cluster, or the configured nodes if it has no cluster
+/// @param isServing whether the node has started and is not draining
+/// @param clientAddress the address for clients, as `HOST:PORT`, or an empty string if unknown
+/// @param clockAheadMillis how far the node's clock is ahead of the requesting node's clock
+/// @param logType the type of log, such as `raft` or `kafka`
+/// @param newestFormat the newest cluster format that the node can read
+/// @param applied the index of the last entry that the node has applied, or [#UNKNOWN] if not
+///   reported
+/// @param requests the number of request types that the node supports, or 0 if not reported
+/// @param limits the store limits in the node's configuration, or null if they are not reported, or
+///   not yet
 public record Presence(
     String node,
     Standing standing,
@@ -49,17 +52,17 @@ public record Presence(
 
   private static final long CLOCKS_DIFFER_MILLIS = 60_000;
 
-  /// What a node has when it starts.
+  /// The data that a node has when it starts.
   public enum Standing {
     /// No data.
     EMPTY,
-    /// The state of a single node, from before it was in a cluster.
+    /// The state of a single node, from before it became part of a cluster.
     ALONE,
     /// The log of a cluster.
     MEMBER
   }
 
-  /// The names of those without data, sorted.
+  /// Returns the sorted names of the nodes that have no data.
   public static List<String> empty(Collection<Presence> nodes) {
     return nodes.stream()
         .filter(presence -> presence.standing == Standing.EMPTY)
@@ -68,7 +71,7 @@ public record Presence(
         .toList();
   }
 
-  /// Whether it has good data of its cluster, and follows a leader.
+  /// Whether the node has intact data of its cluster, and follows a leader.
   public boolean isHealthy() {
     return standing == Standing.MEMBER
         && hasLeader

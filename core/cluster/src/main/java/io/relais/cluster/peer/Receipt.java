@@ -2,10 +2,10 @@ package io.relais.cluster.peer;
 
 /// What a node knows about an entry that it has just sent to the log.
 public enum Receipt {
-  /// The leader has it. It gets lost only if another leader is elected.
+  /// The leader has accepted the entry. It gets lost only if a new leader is elected.
   TAKEN,
-  /// It has not reached a leader that takes entries.
+  /// The entry has not reached a leader that accepts entries.
   REFUSED,
-  /// The log does not say.
+  /// The log does not report whether it has accepted the entry.
   UNKNOWN
 }

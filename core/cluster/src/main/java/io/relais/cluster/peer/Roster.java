@@ -11,15 +11,20 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// The members of a cluster. Each change goes through the log and gets the next version. So of two
-/// rosters of a cluster, the one with the higher version is right, no matter which node sent it.
+/// The members of a cluster. Each change goes through the log and gets the next version number. So
+/// the roster with the higher version is always the valid one, no matter which node sent it.
 ///
-/// @param version 0 for the nodes that created the cluster
+/// @param version 0 for the initial roster, which lists the nodes that created the cluster
 /// @param format the cluster format that all members write, see [ClusterFormats]
 public record Roster(long version, int format, Map<String, Seat> seats) {
-  /// @param address where the other nodes reach the member. It is resolved for each connection
-  /// @param since the version that added it. It tells a member from an earlier one of the same name
-  /// @param votes false: it has the data and serves clients, but never counts for the majority
+  /// One member's entry in the roster.
+  ///
+  /// @param address the address at which other nodes reach the member. It is resolved for each
+  ///   connection
+  /// @param since the roster version that added the member. It distinguishes the member from an
+  ///   earlier one with the same name
+  /// @param votes false for a member that has the data and serves clients, but never counts towards
+  ///   a majority
   public record Seat(InetSocketAddress address, long since, boolean votes) {
     public boolean isAt(InetSocketAddress other) {
       return written(address).equals(written(other));
@@ -32,14 +37,15 @@ public record Roster(long version, int format, Map<String, Seat> seats) {
     seats = Collections.unmodifiableMap(new TreeMap<>(seats));
   }
 
-  /// Whether the voters that may have data are no majority.
+  /// Whether the voters that may have data fall short of a majority.
   ///
-  /// @param empty the members that have none
+  /// @param empty the members that have no data
   public boolean isLostWith(Collection<String> empty) {
     return 2 * voters().stream().filter(voter -> !empty.contains(voter)).count() <= voters().size();
   }
 
-  /// It has the oldest format, so that a node without data can talk to any cluster.
+  /// Creates the roster of the configured nodes. It uses the oldest format, so that a node without
+  /// data can talk to any cluster.
   public static Roster ofFounders(Map<String, InetSocketAddress> addresses) {
     Map<String, Seat> seats = new TreeMap<>();
     addresses.forEach((name, at) -> seats.put(name, new Seat(at, 0, true)));
@@ -50,7 +56,7 @@ public record Roster(long version, int format, Map<String, Seat> seats) {
     return seats.keySet();
   }
 
-  /// The members that vote when they have copied the data.
+  /// Returns the members that vote once they have copied the data.
   public Set<String> voters() {
     return names().stream().filter(this::votes).collect(Collectors.toUnmodifiableSet());
   }
@@ -76,7 +82,7 @@ public record Roster(long version, int format, Map<String, Seat> seats) {
     return new Roster(version + 1, format, next);
   }
 
-  /// With another address for a member.
+  /// Returns the next version of the roster, in which the member has a new address.
   public Roster withMoved(String node, InetSocketAddress address) {
     Map<String, Seat> next = new TreeMap<>(seats);
     next.computeIfPresent(node, (unused, seat) -> new Seat(address, seat.since, seat.votes));
@@ -93,7 +99,8 @@ public record Roster(long version, int format, Map<String, Seat> seats) {
     return new Roster(version + 1, newer, seats);
   }
 
-  /// For files, the log and other nodes: the version and the format, then a line for each member.
+  /// Encodes the roster for files, the log and other nodes. The first line has the version and the
+  /// format, and each further line describes a member.
   public String encode() {
     var text = new StringBuilder().append(version).append(format == 1 ? "" : " " + format);
     seats.forEach(
@@ -110,7 +117,7 @@ public record Roster(long version, int format, Map<String, Seat> seats) {
     return text.toString();
   }
 
-  /// @throws IllegalArgumentException if [#encode] has not written this
+  /// @throws IllegalArgumentException if the string was not produced by [#encode]
   public static Roster decode(String text) {
     String[] lines = text.split("\n", -1);
     Map<String, Seat> seats = new TreeMap<>();
@@ -128,13 +135,13 @@ public record Roster(long version, int format, Map<String, Seat> seats) {
         Long.parseLong(head[0]), head.length == 1 ? 1 : Integer.parseInt(head[1]), seats);
   }
 
-  /// `HOST:PORT`, or `[IPV6]:PORT`.
+  /// Formats an address as `HOST:PORT` or `[IPV6]:PORT`.
   public static String written(InetSocketAddress at) {
     String host = at.getHostString();
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + at.getPort();
   }
 
-  /// As in `cluster.members`.
+  /// Returns the members in the syntax of `cluster.members`.
   @Override
   public String toString() {
     List<String> all = new ArrayList<>();

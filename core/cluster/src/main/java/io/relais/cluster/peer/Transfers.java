@@ -14,20 +14,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Lets the nodes copy files from each other. Each kind of transfer has a name. It may take any
-/// time, and fails if nothing moves for ten seconds.
+/// Lets the nodes copy files from each other. Each kind of transfer has a name. A transfer may take
+/// any amount of time, but fails if it makes no progress for ten seconds.
 ///
 /// Owner: any thread.
 public final class Transfers {
-  /// The only kind that nodes of older versions know.
+  /// The only kind of transfer that nodes of older versions support.
   public static final String WHOLE_CHECKPOINT = "whole checkpoint";
 
-  /// The side that has the files. It runs on a thread of its own.
+  /// The side of a transfer that has the files. It runs on its own thread.
   public interface Source {
     void answer(String to, DataInputStream in, DataOutputStream out) throws IOException;
   }
 
-  /// The side that asks for them.
+  /// The side of a transfer that requests the files.
   public interface Download<T> {
     T run(DataInputStream in, DataOutputStream out) throws IOException;
   }
@@ -43,12 +43,14 @@ public final class Transfers {
     sources.put(kind, source);
   }
 
-  /// Whether a node runs, and knows other kinds than [#WHOLE_CHECKPOINT].
+  /// Whether a node is running, and supports other kinds of transfer than [#WHOLE_CHECKPOINT].
   public boolean isKnownBy(String other) {
     return peers.knows(other, Request.TRANSFER);
   }
 
-  /// @throws IOException also if the other node does not offer this kind yet
+  /// Requests a transfer from another node.
+  ///
+  /// @throws IOException if the transfer fails, or the other node does not offer this kind yet
   public <T> T ask(String other, String kind, Download<T> download) throws IOException {
     boolean isOld = kind.equals(WHOLE_CHECKPOINT);
     Link link = peers.openWatched(other, isOld ? Request.CHECKPOINT : Request.TRANSFER);
@@ -68,9 +70,10 @@ public final class Transfers {
     }
   }
 
-  /// Sends files that do not change meanwhile.
+  /// Sends files, which must not change during the transfer.
   ///
-  /// @param present how much of each file the other node has already, by its name
+  /// @param present the number of bytes of each file that the other node already has, keyed by file
+  ///   name
   public static void send(List<Path> files, Map<String, Long> present, DataOutputStream out)
       throws IOException {
     out.writeInt(files.size());
@@ -87,7 +90,7 @@ public final class Transfers {
     out.flush();
   }
 
-  /// Adds what [#send] has sent to the files in a folder. Does not sync them.
+  /// Appends the data from [#send] to the files in a folder. Does not sync the files.
   public static void receive(DataInputStream in, Path into) throws IOException {
     byte[] buffer = new byte[Link.BUFFER_BYTES];
     for (int files = in.readInt(); files > 0; files--) {
@@ -107,7 +110,7 @@ public final class Transfers {
     }
   }
 
-  /// Accepts only the name of a file, without a path.
+  /// Checks that the string is a plain file name, without a path.
   private static String plain(String name) throws IOException {
     if (!name.matches("[A-Za-z0-9_.-]+") || name.startsWith(".")) {
       throw new IOException("The other node sent a file named '" + name + "'");

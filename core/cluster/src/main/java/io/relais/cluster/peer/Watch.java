@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks another node for its [Presence] again and again on one connection, because a new connection
-/// with its TLS handshake costs far more than the answer.
+/// Polls another node for its [Presence] over one connection, because a new connection with its TLS
+/// handshake costs far more than the response.
 ///
-/// Owner: the thread that checks on that node. Limits: [#ANSWERS_MAX] on a connection, so that a
-/// certificate that has expired and a name that has moved are noticed.
+/// Owner: the thread that checks on that node. Limits: [#ANSWERS_MAX] responses per connection, so
+/// that an expired certificate or a changed IP address is noticed.
 final class Watch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
   private static final int ANSWERS_MAX = 40;
@@ -28,8 +28,8 @@ final class Watch implements AutoCloseable {
     opened.socket.setSoTimeout(timeoutMillis);
   }
 
-  /// @return null if there is no connection, or the other node has closed it. A node of an older
-  ///   version does that at once
+  /// @return the node's status, or null if there is no connection or the other node has closed it.
+  ///   A node of an older version closes it immediately
   /// @throws SocketTimeoutException if the other node is silent
   @Nullable Presence ask() throws SocketTimeoutException {
     if (link == null) {
@@ -50,7 +50,8 @@ final class Watch implements AutoCloseable {
     }
   }
 
-  /// The other end. An answer has a length, because later versions may add fields.
+  /// Serves the polled end of the connection. Each response has a length prefix, because later
+  /// versions may add fields.
   static void answer(Link link, Supplier<Presence> localPresence) throws IOException {
     for (int i = 0; i < ANSWERS_MAX && link.in.read() >= 0; i++) {
       var response = new ByteArrayOutputStream();

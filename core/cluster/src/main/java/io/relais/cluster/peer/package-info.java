@@ -1,4 +1,4 @@
-/// What the nodes of a cluster tell each other besides the entries of their log.
+/// The communication between the nodes of a cluster, other than the entries of their log.
 @NullMarked
 package io.relais.cluster.peer;
 

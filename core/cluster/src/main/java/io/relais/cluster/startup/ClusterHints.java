@@ -17,11 +17,11 @@ import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Two small files that a node can do without: the beginnings of the terms among its `Milestones`,
-/// and the last known IP addresses of the members. A file that cannot be read or written is
-/// therefore only logged.
+/// Stores two small, optional files: the `Milestones` at which terms begin, and the last known IP
+/// addresses of the members. A node can run without them, so a failure to read or write a file is
+/// only logged.
 ///
-/// Owner: any thread, but one at a time for each file.
+/// Owner: any thread, but only one thread at a time for each file.
 public final class ClusterHints {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterHints.class);
 
@@ -33,7 +33,7 @@ public final class ClusterHints {
   private final Path addresses;
 
   public ClusterHints(Path data) {
-    terms = data.resolve(NodeFiles.LOG_FOLDER).resolve("terms"); // they end with the log
+    terms = data.resolve(NodeFiles.LOG_FOLDER).resolve("terms"); // removed together with the log
     addresses = data.resolve(DataDirectory.ADDRESSES);
   }
 

@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds the cluster of a node that has none yet, or decides that this node creates it.
+/// Finds the cluster of a node that has none yet, or decides that this node creates the cluster.
 ///
-/// A cluster is created only if all configured nodes answer, have the same list, and know of no
-/// cluster. DNS can lead to a cluster that exists, but never decides who creates one. So nodes that
-/// get different answers from it cannot create two clusters. A former member never creates one,
-/// because its configuration may list only some of the members.
+/// A cluster is created only if all configured nodes respond, have the same member list, and know
+/// of no existing cluster. DNS discovery can find an existing cluster, but never decides which node
+/// creates one. So nodes that get different DNS responses cannot create two clusters. A former
+/// member never creates a cluster, because its configuration may list only some of the members.
 ///
 /// Owner: the thread that starts the node.
 public final class ClusterSearch {
@@ -51,14 +51,14 @@ public final class ClusterSearch {
     this.peers = peers;
   }
 
-  /// A sentence for the log. Any thread.
+  /// Returns a log message that says what the search is waiting for. May be called from any thread.
   public String waitsFor() {
     return waitsFor;
   }
 
   /// @param hasData whether this node has the data of a single node
-  /// @param former the cluster that this node has belonged to; null: none
-  /// @return null if the caller must try again later
+  /// @param former this node's membership in its former cluster, or null if there is none
+  /// @return the new membership, or null if the caller must retry later
   public @Nullable Membership find(boolean hasData, @Nullable Membership former)
       throws IOException {
     Map<String, Presence> others = new TreeMap<>(peers.presentNow());
@@ -123,7 +123,8 @@ public final class ClusterSearch {
     return null;
   }
 
-  /// Adds the members that the configuration omits, or lists at another address.
+  /// Queries the members that the configuration omits or lists at a different address, and adds
+  /// them to `others`.
   private void askUnlisted(Roster roster, Map<String, Presence> others) {
     Map<String, InetSocketAddress> unqueried = roster.addresses();
     unqueried.remove(settings.node());
@@ -142,8 +143,8 @@ public final class ClusterSearch {
         });
   }
 
-  /// Checks the configured nodes that the data of this node does not know. If they are another
-  /// cluster, the data directory is probably the wrong one.
+  /// Checks the configured nodes that are not in this node's stored roster. If they belong to
+  /// another cluster, the data directory is probably the wrong one.
   public void requireNoOtherCluster(Membership membership) throws IOException {
     Map<String, InetSocketAddress> unknown = new TreeMap<>(settings.configured().addresses());
     unknown.keySet().removeAll(membership.roster().names());
@@ -164,7 +165,7 @@ public final class ClusterSearch {
     }
   }
 
-  /// Asks all addresses of the DNS name, and adds each to `others` or to `silent`.
+  /// Queries all addresses of the DNS name, and adds each node to `others` or to `silent`.
   private void discover(Map<String, Presence> others, Set<String> silent) {
     InetSocketAddress name = settings.discovery();
     if (name == null) {
@@ -236,8 +237,9 @@ public final class ClusterSearch {
         .orElse(Collections.min(settings.configured().names()));
   }
 
-  /// The node with data creates the cluster. If none has data, the one whose name comes first does,
-  /// unless a node under repair shows that a cluster exists.
+  /// Whether this node creates the cluster. The node that has data creates it. If no node has data,
+  /// the node whose name sorts first creates it, unless a node under repair shows that a cluster
+  /// already exists.
   private boolean creates(Collection<Presence> others, boolean hasData) {
     Roster founders = settings.configured();
     return others.stream()

@@ -24,11 +24,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// Inspects a data directory before the node opens its log, and returns one [Verdict]. The verdict
-/// is not stored, so a node starts normally if its files come back. The inspection removes only
-/// what a crash has left incomplete. It does not check an external log, see [ExternalStart].
+/// is not stored, so a node starts normally once its files are restored. The inspection removes
+/// only what a crash has left incomplete. It does not check an external log, see [ExternalStart].
 ///
-/// It reads the table files completely only after a read error or before a rebuild, because the
-/// time to start must not depend on the size of the store. The `Scrubber` reads them later.
+/// The table files are read completely only after a read error or before a rebuild, because the
+/// startup time must not depend on the size of the store. The `Scrubber` reads them later.
 ///
 /// Owner: the thread that starts the node.
 public final class DataInspection {
@@ -45,7 +45,7 @@ public final class DataInspection {
   private final Path data;
   private final TableEngine engine;
   private @Nullable Membership membership;
-  private @Nullable Position tablesEnd; // null: the node must resume from its checkpoint
+  private @Nullable Position tablesEnd; // null if the node must resume from its checkpoint
   private long tablesTimeMillis;
   private long checkpointTimeMillis;
   private long lastEntry = -1;
@@ -58,9 +58,10 @@ public final class DataInspection {
     this.engine = engine;
   }
 
-  /// For a node that is configured as a member of a cluster.
+  /// Inspects the data of a node that is configured as a member of a cluster.
   ///
-  /// @param hasExternalLog as configured. Its server refuses a second cluster in the same log
+  /// @param hasExternalLog whether an external log is configured. If so, the log's server prevents
+  ///   a second cluster from being created in the same log
   public static Verdict inspect(Path data, Engines engines, boolean hasExternalLog) {
     var inspection = new DataInspection(data, engines.tables());
     inspection.inspectIdentity();
@@ -74,7 +75,8 @@ public final class DataInspection {
     return inspection.verdict();
   }
 
-  /// For a node that is configured to run alone. It does not inspect the files of a member.
+  /// Inspects the data of a node that is configured to run alone. Does not inspect the files of a
+  /// cluster member.
   public static Verdict inspectSingle(Path data, TableEngine engine) {
     var inspection = new DataInspection(data, engine);
     inspection.inspectIdentity();
@@ -94,7 +96,10 @@ public final class DataInspection {
     return found;
   }
 
-  /// @param otherwise the verdict if the check fails. Later checks have the graver verdicts
+  /// Runs a check, and returns whether it has passed.
+  ///
+  /// @param otherwise the verdict if the check fails. Later checks have more severe verdicts, which
+  ///   replace earlier ones
   private boolean passes(Kind otherwise, Check check) {
     try {
       check.run();
@@ -117,7 +122,7 @@ public final class DataInspection {
     }
   }
 
-  // ---- whose data it is
+  // ---- identity of the data
 
   private void inspectIdentity() {
     if (!passes(Kind.UNUSABLE, this::readMembership)) {
@@ -144,7 +149,8 @@ public final class DataInspection {
       }
       return;
     }
-    if (!engine.hasTables(tables())) { // version 1.2 moves its only membership away for a repair
+    // version 1.2 moves its only membership file away for a repair
+    if (!engine.hasTables(tables())) {
       Membership former = new MembershipFiles(data.resolve(DataDirectory.BEFORE_REPAIR)).read();
       membership = former == null ? null : former.in(Phase.JOINING);
     }
@@ -153,8 +159,9 @@ public final class DataInspection {
     }
   }
 
-  /// A member of version 1.2 loses its only membership with its log. The interrupted creation of a
-  /// cluster leaves a checkpoint too, but with the index 0.
+  /// Fails if a node without a membership file has a checkpoint of a cluster. A member of version
+  /// 1.2 loses its only membership file together with its log. An interrupted cluster creation also
+  /// leaves a checkpoint, but with index 0.
   private void checkNoCheckpointOfMember() throws IOException {
     Path folder = data.resolve(NodeFiles.CHECKPOINTS);
     if (new Checkpoints(folder, engine).newest().index() > 0) {
@@ -183,7 +190,7 @@ public final class DataInspection {
     engine.checkFiles(tables());
   }
 
-  // ---- a member
+  // ---- the files of a cluster member
 
   private void inspectMember(Membership stored, Engines engines) throws IOException {
     var files = new NodeFiles(data, engines);
@@ -195,7 +202,8 @@ public final class DataInspection {
       onFailure(Kind.WITNESS, "An earlier run has found that the data is damaged or wrong", false);
     } else {
       if (hasLog) {
-        // Without the mark, a crash may have interrupted the replacement of the tables.
+        // If the applied mark is missing, a crash may have interrupted the replacement of the
+        // tables.
         Kind otherwise = applied.equals(AppliedMark.Left.NOTHING) ? Kind.INTACT : Kind.REBUILD;
         passes(otherwise, () -> checkTables(files, applied));
       }
@@ -226,7 +234,8 @@ public final class DataInspection {
     }
     engine.checkCheckpoint(checkpoint);
     try (Tables tables = engine.openToRead(checkpoint, CACHE_BYTES)) {
-      if (files.needsVerification() || kind == Kind.REBUILD) { // it shares files with the tables
+      // the checkpoint shares files with the tables
+      if (files.needsVerification() || kind == Kind.REBUILD) {
         tables.verify();
       }
       checkpointTimeMillis = State.logTimeIn(tables);
@@ -249,7 +258,7 @@ public final class DataInspection {
     long checkpoint = checkpoints.newest().index();
     long resumesAfter = tablesEnd == null ? checkpoint : tablesEnd.index();
     lastEntry = Math.max(lastEntry, log.committed());
-    // A node has applied an entry of its own when it joined.
+    // A node that has joined has applied at least one entry of its own.
     long applied = hasJoined ? Math.max(lastEntry, 1) : lastEntry;
     log.check(new Consensus.Expected(checkpoint, resumesAfter, applied), hasJoined);
     if (tablesEnd == null && isOlderThanTables(log, checkpoint)) {
@@ -257,21 +266,22 @@ public final class DataInspection {
     }
   }
 
-  /// An older copy of the whole log folder agrees with its own marks. But the tables have got their
-  /// time from an entry, which was synced before they were written.
+  /// Detects an older copy of the whole log folder, which is consistent with its own marks. The
+  /// tables take their log time from an entry that was synced before they were written, so they
+  /// cannot be newer than an intact log.
   private boolean isOlderThanTables(Consensus.StoredLog log, long checkpoint) throws IOException {
     if (tablesTimeMillis <= checkpointTimeMillis) {
       return false;
     }
     long logTimeMillis = newestTime(log, checkpoint, Long.MAX_VALUE);
-    if (kind == Kind.WITNESS) { // the checkpoint is damaged, so only its entry can tell its time
+    if (kind == Kind.WITNESS) { // the checkpoint is damaged, so take its time from its log entry
       logTimeMillis = Math.max(logTimeMillis, newestTime(log, checkpoint - 1, checkpoint));
       return logTimeMillis > 0 && tablesTimeMillis > logTimeMillis;
     }
     return tablesTimeMillis > logTimeMillis;
   }
 
-  /// The latest log time of some entries; 0 if the log has none of them.
+  /// Returns the latest log time in a range of entries, or 0 if the log has none of them.
   private static long newestTime(Consensus.StoredLog log, long after, long last)
       throws IOException {
     var newest = new AtomicLong();

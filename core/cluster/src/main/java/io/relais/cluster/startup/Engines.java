@@ -6,11 +6,12 @@ import io.relais.storage.table.Tables;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/// What a member needs from plugins.
+/// The engines that a cluster member needs from plugins.
 ///
-/// @param cacheBytes for the tables
+/// @param cacheBytes the cache size for the tables
 public record Engines(TableEngine tables, long cacheBytes, Consensus consensus) {
-  /// First removes what a power cut has left at the end of the write-ahead log.
+  /// Opens the tables, after removing any incomplete data that a power cut has left at the end of
+  /// the write-ahead log.
   ///
   /// @throws StoreException if the tables are damaged
   Tables openTables(Path folder) throws IOException {

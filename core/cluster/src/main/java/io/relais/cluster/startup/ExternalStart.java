@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts a node on a log that a [LogServer] keeps. The node needs a checkpoint whose last record
-/// the server still has. Until it has one, its tables stay as they are, because they may be the
-/// only copy of the data.
+/// Starts a node whose log is stored by a [LogServer]. The node needs a checkpoint whose last
+/// record is still on the server. Until the node has such a checkpoint, its tables are left
+/// untouched, because they may be the only copy of the data.
 ///
 /// Owner: the thread that starts the node, except for [#waitsFor] and [#remember].
 public final class ExternalStart {
@@ -68,7 +68,7 @@ public final class ExternalStart {
     this.appliedFile = logFolder.resolve("applied");
   }
 
-  /// What keeps the node from starting, or null. Any thread.
+  /// Returns the reason why the node cannot start yet, or null. May be called from any thread.
   public @Nullable String waitsFor() {
     return waitsFor;
   }
@@ -82,7 +82,7 @@ public final class ExternalStart {
     return first;
   }
 
-  /// Waits until the newest checkpoint of this node fits the log.
+  /// Waits until the newest checkpoint of this node matches the log.
   public void findCheckpoint(UUID cluster) throws IOException, InterruptedException {
     Position applied = remembered();
     if (applied != null && check(cluster, applied) == Finding.LOST) {
@@ -110,7 +110,8 @@ public final class ExternalStart {
     return false;
   }
 
-  /// A node that knows a leader has checked its own data against the log.
+  /// Copies a matching checkpoint from a healthy node, and returns whether that succeeded. A node
+  /// that knows a leader has checked its own data against the log.
   private boolean copiesCheckpoint(UUID cluster) throws IOException, InterruptedException {
     for (Presence other : peers.presentNow().values()) {
       String name = other.isHealthy() ? download(other.node()) : "";
@@ -141,7 +142,7 @@ public final class ExternalStart {
     T ask() throws IOException, InterruptedException;
   }
 
-  /// Asks until the server answers.
+  /// Retries a request until the server responds.
   private <T> T ask(Question<T> request) throws InterruptedException {
     while (true) {
       try {
@@ -166,8 +167,8 @@ public final class ExternalStart {
         clock);
   }
 
-  /// Notes a recent entry, so that the next start can report a loss. That needs no sync, because
-  /// only the report depends on it. Called by the thread of the log.
+  /// Records a recently applied entry, so that the next start can report lost records. The file is
+  /// not synced, because only that report depends on it. Called by the log's thread.
   private void remember(Position applied) {
     try (FileChannel file = PrivateFiles.open(appliedFile, CREATE, WRITE)) {
       String line = "%019d %019d\n".formatted(applied.index(), applied.term());

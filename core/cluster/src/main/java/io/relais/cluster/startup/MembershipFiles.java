@@ -15,11 +15,12 @@ import java.nio.file.Path;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Stores a [Membership] twice, so that a node knows its cluster after a repair has moved its log
-/// away, or if a file is damaged.
+/// Stores a [Membership] in two files, so that a node still knows its cluster after a repair has
+/// moved its log away, or if one file is damaged.
 ///
-/// Versions up to 1.2 use only `log/cluster`, which has no checksum. Such a version may have run in
-/// between, so that file counts unless it contradicts the copy in `membership`.
+/// Versions up to 1.2 use only `log/cluster`, which has no checksum. Such a version may have run
+/// since the copy in `membership` was written, so `log/cluster` takes precedence unless it
+/// contradicts that copy.
 ///
 /// @param data the data directory
 public record MembershipFiles(Path data) implements KnownMembers.Storage {
@@ -39,8 +40,8 @@ public record MembershipFiles(Path data) implements KnownMembers.Storage {
     return !Files.notExists(original()) || !Files.notExists(copy());
   }
 
-  /// @return null if neither file exists
-  /// @throws StoreException if no file is intact
+  /// @return the membership, or null if neither file exists
+  /// @throws StoreException if neither file is intact
   public @Nullable Membership read() throws IOException {
     Membership original = Membership.decode(text(original()));
     String signed = text(copy());
@@ -52,7 +53,8 @@ public record MembershipFiles(Path data) implements KnownMembers.Storage {
     if (original == null || copy == null) {
       return original == null ? copy : original;
     }
-    // A version that a flipped bit has raised would spread to all nodes.
+    // Prefer the checksummed roster, because a roster version raised by a flipped bit would spread
+    // to all nodes.
     boolean hasSameMembers =
         original.cluster().equals(copy.cluster())
             && original.roster().seats().equals(copy.roster().seats())
@@ -77,7 +79,8 @@ public record MembershipFiles(Path data) implements KnownMembers.Storage {
             || original.roster().version() > copy.roster().version());
   }
 
-  /// A new cluster has a random ID, whereas a corrupt ID still resembles the real one.
+  /// Whether two cluster IDs are unrelated. A new cluster has a random ID, whereas a corrupt ID
+  /// still resembles the real one.
   private static boolean areUnrelated(UUID first, UUID second) {
     return first.getMostSignificantBits() != second.getMostSignificantBits()
         && first.getLeastSignificantBits() != second.getLeastSignificantBits();
@@ -99,7 +102,8 @@ public record MembershipFiles(Path data) implements KnownMembers.Storage {
     PrivateFiles.write(logFolder().resolve(NodeFiles.VERIFY), "");
   }
 
-  /// Call this before the folder of the log is replaced by one of another cluster.
+  /// Deletes the checksummed copy. Call this before the log folder is replaced by the log folder of
+  /// another cluster.
   void deleteCopy() throws IOException {
     Files.deleteIfExists(copy());
     PrivateFiles.sync(data);

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The tables, the checkpoints and the log in the data directory of a member. It brings the tables
-/// as far as this node can know without the others.
+/// The tables, the checkpoints and the log in the data directory of a member. Opening them brings
+/// the tables as far up to date as is possible without the other nodes.
 ///
 /// Owner: the thread that starts the node.
 public final class NodeFiles {
@@ -31,10 +31,10 @@ public final class NodeFiles {
   static final String LOG_FOLDER = "log";
   static final String CHECKPOINTS = "checkpoints";
 
-  /// A file in the folder of the log, which a node creates when it exits after a read error.
+  /// A marker file in the log folder, which a node creates when it exits after a read error.
   static final String VERIFY = "verify";
 
-  /// Open tables, and the last entry in them.
+  /// Open tables, and the position of the last entry that they contain.
   record Opened(Tables tables, Position at) {}
 
   final Path tables;
@@ -59,7 +59,7 @@ public final class NodeFiles {
     return Files.exists(logFolder.resolve(VERIFY));
   }
 
-  /// Prepares the files for the start that a verdict allows.
+  /// Prepares the files for the kind of start that the verdict allows.
   public void follow(Verdict verdict) throws IOException {
     if (verdict.kind() == Verdict.Kind.REBUILD) {
       LOG.warn("This node continues from its last checkpoint: {}", verdict.reason());
@@ -70,7 +70,7 @@ public final class NodeFiles {
     }
   }
 
-  /// Empties the log if a checkpoint of another node replaces its entries.
+  /// Empties the log if a checkpoint downloaded from another node replaces its entries.
   public void useDownloaded() throws IOException {
     if (checkpoints.isNewestDownloaded()) {
       engines.consensus().empty(logFolder);
@@ -78,15 +78,18 @@ public final class NodeFiles {
     }
   }
 
-  /// Opens the state. It ends with the newest checkpoint, after which the log continues.
+  /// Opens the state. Afterwards, the state is at the position of the newest checkpoint, and the
+  /// log continues from there.
   public EntryApplier open(Membership membership, Clock clock) throws IOException {
     useDownloaded();
-    // An external log can lose entries, so only a checkpoint that it has confirmed counts.
+    // An external log can lose entries, so the node can only resume from a checkpoint that the log
+    // has confirmed.
     boolean hasLog = membership.logType().equals(Presence.OWN_LOG);
     AppliedMark.Left lastRun = AppliedMark.read(logFolder);
     Opened opened = hasLog ? openIfCurrent(tables, lastRun) : null;
     if (opened == null) {
-      // Otherwise, a crash during the replacement would look like damage at the next start.
+      // Delete the mark first. Otherwise, a crash while the tables are replaced would look like
+      // damage at the next start.
       AppliedMark.delete(logFolder);
       opened = openCheckpoint(tables);
     }
@@ -110,8 +113,9 @@ public final class NodeFiles {
     }
   }
 
-  /// @param folder has the tables of this node, or a copy of them
-  /// @return null unless it is known where they end, and that is not before the newest checkpoint
+  /// @param folder the folder with this node's tables, or with a copy of them
+  /// @return the open tables, or null if their log position is unknown or precedes the newest
+  ///   checkpoint
   @Nullable Opened openIfCurrent(Path folder, AppliedMark.Left lastRun) throws IOException {
     if (lastRun.equals(AppliedMark.Left.NOTHING)) {
       return null;
@@ -128,13 +132,15 @@ public final class NodeFiles {
     }
   }
 
-  /// The last entry in these tables. Null if it is unknown, or before the newest checkpoint.
+  /// Returns the position of the last entry in the tables, or null if it is unknown or precedes the
+  /// newest checkpoint.
   @Nullable Position endOf(Tables found, AppliedMark.Left lastRun) {
     Position at = lastRun.entryAt(State.positionIn(found));
     return at != null && at.index() >= checkpoints.newest().index() ? at : null;
   }
 
-  /// Replaces a folder by the newest checkpoint. The log has what came after that.
+  /// Replaces the folder with a copy of the newest checkpoint, and opens it. The log has all later
+  /// changes.
   Opened openCheckpoint(Path folder) throws IOException {
     DataDirectory.delete(folder);
     PrivateFiles.createFolder(folder);
@@ -154,8 +160,8 @@ public final class NodeFiles {
     return Files.exists(beforeRepair);
   }
 
-  /// Empties the node for a repair, but keeps its files. If an unfinished repair has already set
-  /// files aside, those are kept instead. After a crash, another call finishes the work.
+  /// Empties the node for a repair by moving its files aside. If an unfinished repair has already
+  /// set files aside, those files are kept instead. After a crash, another call finishes the work.
   public void setDataAside() throws IOException {
     boolean hasData =
         hasTables() || !checkpoints.newest().equals(Position.NONE) || AppliedMark.isIn(logFolder);
@@ -170,7 +176,7 @@ public final class NodeFiles {
     }
     checkpoints.clear();
     syncMoves();
-    moveAside(logFolder); // last, because it has the membership, which says that this must be done
+    moveAside(logFolder); // last, because its membership file shows that this work is unfinished
     syncMoves();
   }
 
@@ -187,13 +193,14 @@ public final class NodeFiles {
     PrivateFiles.sync(beforeRepair.resolveSibling("."));
   }
 
-  /// The node has a copy of this cluster's data. Files from another cluster are kept.
+  /// Deletes the files that were set aside, once the node has a new copy of this cluster's data.
+  /// Files from another cluster are kept.
   public void deleteDataSetAside(UUID cluster) throws IOException {
     Membership former = new MembershipFiles(beforeRepair).read();
     if (former == null || former.cluster().equals(cluster)) {
       DataDirectory.delete(beforeRepair);
     } else {
-      // Under another name, so that this node does not count as damaged at each start.
+      // Rename the folder, so that this node is not considered damaged at each start.
       Path archive = beforeRepair.resolveSibling("cluster-" + former.cluster());
       Files.move(beforeRepair, archive, StandardCopyOption.ATOMIC_MOVE);
       LOG.warn(
@@ -202,7 +209,7 @@ public final class NodeFiles {
     }
   }
 
-  /// Deletes what an earlier cluster left, but not the tables.
+  /// Deletes the checkpoints and the log of an earlier cluster, but keeps the tables.
   public void clear() throws IOException {
     checkpoints.clear();
     DataDirectory.delete(logFolder);

@@ -30,14 +30,14 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the data of one stopped member the beginning of a new cluster, or of a single node. It
-/// applies all entries that the node has, also those that it does not know to be committed: another
-/// node may have acknowledged them.
+/// Turns the data of one stopped member into the initial data of a new cluster, or of a single
+/// node. It applies all entries that the node has, including entries that are not known to be
+/// committed, because another node may have acknowledged them.
 ///
-/// It works on a copy, and keeps what was there. If it is interrupted, the directory is as before,
-/// or the next start finishes it.
+/// The recovery works on a copy, and keeps the original files. If it is interrupted, either the
+/// directory is unchanged, or the next start finishes the recovery.
 ///
-/// Owner: the caller, who holds the data directory.
+/// Owner: the caller, which holds the lock on the data directory.
 public final class Recovery {
   private static final String UNFINISHED = "recovery.new";
   private static final String FINISHED = "recovery";
@@ -45,15 +45,15 @@ public final class Recovery {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  /// Who continues with the data.
+  /// The node that continues with the recovered data.
   ///
-  /// @param members null: a single node
+  /// @param members the members of the new cluster, or null for a single node
   public record Target(String node, @Nullable Roster members) {}
 
-  /// @param entries how many it has applied
-  /// @param lastEntry the index of the last one that the data contains; -1: unknown
-  /// @param notes what was left out
-  /// @param kept the folder with the files from before
+  /// @param entries the number of entries that the recovery has applied
+  /// @param lastEntry the index of the last entry that the data contains, or -1 if unknown
+  /// @param notes messages for the operator, for example about data that was left out
+  /// @param kept the folder with the original files
   public record Result(
       Target target, long entries, long lastEntry, List<String> notes, Path kept) {}
 
@@ -79,9 +79,11 @@ public final class Recovery {
     this.toSkip = new TreeSet<>(skipped);
   }
 
-  /// @param target null: the same node with the same members
-  /// @param skipped the indexes of entries to leave out
-  /// @throws IOException with the reason. Nothing has changed then
+  /// @param target the node that continues with the data, or null for the same node with the same
+  ///   members
+  /// @param skipped the indexes of the entries to skip
+  /// @throws IOException if the recovery is not possible. The message gives the reason, and nothing
+  ///   has been changed
   public static Result run(Path data, @Nullable Target target, Set<Long> skipped, Engines engines)
       throws IOException {
     finish(data);
@@ -107,7 +109,8 @@ public final class Recovery {
 
   private Result run(Target target) throws IOException {
     Path tables = work.resolve(NodeFiles.TABLES);
-    var unused = engines.tables().checkAndCutLog(old.tables); // RocksDB can hang at a torn end
+    // RocksDB can hang on a torn write at the end of its WAL
+    var unused = engines.tables().checkAndCutLog(old.tables);
     long oldCommands = commandsIn(old.tables, true);
     long lastEntry = replayInto(tables, oldCommands);
     if (!toSkip.isEmpty()) {
@@ -116,7 +119,7 @@ public final class Recovery {
               .formatted(toSkip));
     }
     if (notes.isEmpty() && oldCommands > commandsIn(tables, false)) {
-      copyOldTables(tables); // the log is damaged, or another server has it
+      copyOldTables(tables); // the log is damaged, or is stored on an external server
       lastEntry = -1;
       entries = 0;
     }
@@ -144,7 +147,8 @@ public final class Recovery {
     var next = new NodeFiles(work, engines);
     PrivateFiles.createFolder(next.logFolder);
     Roster members = target.members;
-    // With an external log, the start creates the cluster, because that needs the server.
+    // With an external log, the cluster is created at the next start, because that requires the log
+    // server.
     if (members != null && own.logType().equals(Presence.OWN_LOG)) {
       next.makeFirstCheckpoint(new Position(0, 0));
       var first = Roster.ofFounders(members.addresses()).seats();
@@ -168,7 +172,8 @@ public final class Recovery {
     return new Result(target, entries, lastEntry, List.copyOf(notes), archive);
   }
 
-  /// The configuration of a cluster's first node often lists only that node.
+  /// Adds a note about former members that the new cluster omits. The configuration of a cluster's
+  /// first node often lists only that node.
   private void noteOmitted(Roster members) {
     Set<String> omitted = new TreeSet<>(own.roster().names());
     omitted.removeAll(members.names());
@@ -180,7 +185,8 @@ public final class Recovery {
     }
   }
 
-  /// @param oldCommands 0 if the node's tables are damaged
+  /// @param oldCommands the number of commands in the node's existing tables, or 0 if they are
+  ///   damaged
   /// @return the index of the last entry
   private long replayInto(Path tables, long oldCommands) throws IOException {
     DataDirectory.delete(work);
@@ -208,7 +214,7 @@ public final class Recovery {
       var files = engines.consensus().stored(old.logFolder, own.cluster());
       long after = opened.at().index();
       long last =
-          old.checkpoints.isNewestDownloaded() // the log is older
+          old.checkpoints.isNewestDownloaded() // the log is older than that checkpoint
               ? after
               : files.read(after, Long.MAX_VALUE, (at, entry) -> apply(at, entry, applier));
       long stored = Math.max(files.committed(), applied.last().entry().index());
@@ -227,7 +233,7 @@ public final class Recovery {
     }
   }
 
-  /// No other node would accept a copy of corrupt tables.
+  /// Verifies the tables, because no other node would accept a copy of corrupt tables.
   private static NodeFiles.Opened verified(NodeFiles.Opened opened) {
     try {
       opened.tables().verify();
@@ -246,7 +252,8 @@ public final class Recovery {
     } else {
       entries++;
     }
-    // Its beginning counts, so that a copy of it later in the log is ignored.
+    // Apply the batch header even for a skipped entry, so that a duplicate later in the log is
+    // ignored.
     var unused =
         applier.apply(
             at, isSkipped ? read.withoutCommands() : read, false, (unused2, unused3) -> {});
@@ -260,8 +267,10 @@ public final class Recovery {
     }
   }
 
-  /// @param verifies whether to read all files
-  /// @return 0 if there are no tables that can be read
+  /// Returns the number of commands that the tables in a folder have applied, or 0 if there are no
+  /// readable tables.
+  ///
+  /// @param verifies whether to read and verify all files
   private long commandsIn(Path folder, boolean verifies) throws IOException {
     try (Tables tables = engines.tables().openToRead(folder, 1 << 20)) {
       engines.tables().checkFiles(folder);
@@ -274,7 +283,7 @@ public final class Recovery {
     }
   }
 
-  /// Moves the result of a recovery into its place, if there is one.
+  /// Moves the result of a recovery into place, if there is one.
   public static void finish(Path data) throws IOException {
     Path result = data.resolve(FINISHED);
     if (Files.exists(result.resolve(NodeFiles.LOG_FOLDER))) {
@@ -287,7 +296,7 @@ public final class Recovery {
           Files.move(data.resolve(name), archived, ATOMIC_MOVE);
           PrivateFiles.sync(archived.resolveSibling("."));
         }
-        DataDirectory.delete(data.resolve(name)); // a start has created it again, empty
+        DataDirectory.delete(data.resolve(name)); // a start may have recreated it empty
         Files.move(result.resolve(name), data.resolve(name), ATOMIC_MOVE);
         PrivateFiles.sync(data);
       }

@@ -2,7 +2,8 @@ package io.relais.cluster.startup;
 
 import java.io.IOException;
 
-/// The start of a node must begin again, with a new inspection of its data directory.
+/// Signals that the node must restart its startup procedure, with a new inspection of its data
+/// directory.
 public final class StartAgainException extends IOException {
   private static final long serialVersionUID = 1;
 

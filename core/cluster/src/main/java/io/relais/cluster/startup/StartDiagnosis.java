@@ -29,20 +29,22 @@ public final class StartDiagnosis {
   private static final Duration LOGS_EACH = Duration.ofSeconds(10);
   private static final Duration LOGS_FIRST = Duration.ofSeconds(3);
 
-  /// Until then, silent nodes are no reason to mention a recovery.
+  /// How long the other nodes get to start. Until then, silent nodes are not a reason to suggest a
+  /// recovery.
   private static final Duration OTHERS_START_WITHIN = Duration.ofSeconds(20);
 
-  /// What is known at a moment.
+  /// A snapshot of what the starting node knows.
   ///
-  /// @param own null: the node has not found a cluster yet
-  /// @param search why it has not found one
-  /// @param log what else it waits for, like an external log, or null
+  /// @param own the node's membership, or null if it has not found a cluster yet
+  /// @param search why the node has not found a cluster
+  /// @param log a message about anything else that the node waits for, such as an external log, or
+  ///   null
   /// @param hasLeader whether the cluster has a leader
-  /// @param others the nodes that answer
-  /// @param incompatible the members whose version does not fit, each with a message
+  /// @param others the nodes that respond
+  /// @param incompatible the members with an incompatible version, each with an error message
   /// @param members the number of members
-  /// @param needsCopy whether it still has damaged data, and is waiting to replace it
-  /// @param data what this node has
+  /// @param needsCopy whether the node still has damaged data, and is waiting to replace it
+  /// @param data the condition of this node's data
   public record Situation(
       @Nullable Membership own,
       String search,
@@ -67,9 +69,9 @@ public final class StartDiagnosis {
     logs.endAfter(LOGS_FIRST);
   }
 
-  /// Logs the situation from time to time.
+  /// Checks whether the start can still succeed, and logs the situation periodically.
   ///
-  /// @return why the start must end, or null
+  /// @return the reason why the start must be aborted, or null
   public @Nullable IOException examine(Situation situation) {
     if (2 * situation.incompatible.size() > situation.members) {
       return new IOException(situation.incompatible.values().iterator().next());
@@ -82,15 +84,16 @@ public final class StartDiagnosis {
     return refusal;
   }
 
-  /// Only a cluster that has a majority counts: otherwise a single wrong node, or one that was
-  /// recovered by mistake, could stop all the others.
+  /// Returns the reason why the start must be aborted, or null. Another cluster is a reason only if
+  /// it has a majority. Otherwise, a single wrong node, or a node that was recovered by mistake,
+  /// could stop all the others.
   private @Nullable IOException refusal(Membership membership, Situation situation) {
     Map<String, Presence> others = situation.others;
     if (membership.phase() == Phase.REMOVED) {
       return new NodeRemovedException(settings.data());
     }
     if (situation.needsCopy && membership.isReplacedBy(others.values())) {
-      return null; // Startup joins the new cluster
+      return null; // the Startup class joins the new cluster
     }
     for (Map.Entry<String, Presence> other : others.entrySet()) {
       Presence presence = other.getValue();

@@ -12,13 +12,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Watches a node while it starts, because it can wait for other nodes without end. It interrupts a
-/// start that the [StartDiagnosis] has given up.
+/// Watches a node while it starts, because startup can wait for other nodes indefinitely.
+/// Interrupts the start if the [StartDiagnosis] finds that it cannot succeed.
 ///
-/// Owner: its monitor guards it. It has a virtual thread until [#end].
+/// Owner: its monitor. A virtual thread runs until [#end] is called.
 public final class StartWatch {
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
-  private static final Duration INTERRUPTS_EACH = Duration.ofSeconds(5); // time to clean up
+  private static final Duration INTERRUPTS_EACH = Duration.ofSeconds(5); // leaves time to clean up
 
   private final StartDiagnosis diagnosis;
   private final Supplier<Situation> now;
@@ -42,7 +42,9 @@ public final class StartWatch {
             });
   }
 
-  /// @return why the start was interrupted, or null
+  /// Stops watching.
+  ///
+  /// @return the reason why the start was interrupted, or null
   public synchronized @Nullable IOException end() {
     ended = true;
     return refusal;
@@ -61,7 +63,8 @@ public final class StartWatch {
     return true;
   }
 
-  /// Repeats it, because a library can swallow an interrupt. RocksDB does while it loads.
+  /// Interrupts the starting thread repeatedly, because a library can swallow an interrupt, as
+  /// RocksDB does while it loads.
   private void interrupt() {
     if (interrupts.tryStart()) {
       starter.interrupt();

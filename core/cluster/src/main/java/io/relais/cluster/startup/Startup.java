@@ -34,13 +34,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The start of a cluster member, as a state machine. It decides what the node does next, from its
-/// [Membership], from the [Verdict] on its files, from what the other nodes say, and from the time.
-/// It does not sleep, but opening the data and requests to other nodes can block a step.
+/// The state machine that starts a cluster member. It chooses the next step based on the node's
+/// [Membership], the [Verdict] on its files, the status of the other nodes, and the time. It does
+/// not sleep, but opening the data and sending requests to other nodes can block a step.
 ///
-/// Only one node creates the cluster. All others join it one by one, like a node that lost its
-/// data: a node with an empty log would vote for any leader, so it must copy the log before it
-/// votes. With an external log, nobody votes.
+/// Only one node creates the cluster. All other nodes join it one by one, in the same way as a node
+/// that has lost its data. A node with an empty log would vote for any leader, so it must copy the
+/// log before it votes. With an external log, no node votes.
 ///
 /// Owner: the thread that starts the node. Any thread may call [#waitsFor].
 public final class Startup {
@@ -56,37 +56,40 @@ public final class Startup {
     BEGIN,
     /// The node has no data, and looks for its cluster.
     SEARCH,
-    /// Waits for a majority that has the same time and accepts the address of this node.
+    /// Waits for a majority whose clocks agree with this node's clock, and that accepts this node's
+    /// address.
     AWAIT_PEERS,
     /// The data is damaged. The node votes and stores entries, but applies none, until the leader
-    /// has taken its vote. The others may need that vote to have a leader at all.
+    /// has revoked its vote. The other nodes may need that vote to elect a leader at all.
     WITNESS,
     /// The node has lost its data, and must give up its vote before it opens its log.
     RESIGN,
     OPEN_DATA,
-    /// Waits for a majority that has applied the same log. With another log, this node could win an
-    /// election, and overwrite what the others have acknowledged.
+    /// Waits for a majority that has applied the same log. With a different log, this node could
+    /// win an election, and overwrite entries that the other nodes have acknowledged.
     COMPARE_LOGS,
     CATCH_UP,
     AWAIT_VOTE,
-    /// Waits until a majority of the members votes, so that a new cluster acknowledges nothing that
-    /// only its first node has.
+    /// Waits until a majority of the members has become voters, so that a new cluster never
+    /// acknowledges data that only its first node has.
     AWAIT_VOTERS,
-    /// Ratis becomes a listener only when it opens. Until then, it would close at an election.
+    /// Reopens the log of a non-voting member. Ratis switches to its listener role only when the
+    /// log is opened. Until then, the log would close itself at an election.
     REOPEN_AS_LISTENER,
     READY
   }
 
-  /// The node that starts.
+  /// The operations of the node that is being started.
   public interface Node {
     Presence presence();
 
-    /// @param former the cluster that this node has belonged to; null: none
-    /// @return null if there is no cluster yet that this node can join or create
+    /// @param former this node's membership in its former cluster, or null if there is none
+    /// @return the new membership, or null if there is no cluster yet that this node can join or
+    ///   create
     @Nullable Membership findCluster(@Nullable Membership former)
         throws IOException, InterruptedException;
 
-    /// @throws IOException if the configured nodes are another cluster
+    /// @throws IOException if the configured nodes belong to another cluster
     void requireNoOtherCluster(Membership membership) throws IOException;
 
     /// Empties the node, but keeps the files until [#onReady].
@@ -100,7 +103,7 @@ public final class Startup {
     /// Opens the log without the data.
     ReplicatedLog openLogAsWitness(Membership membership) throws IOException;
 
-    /// Applies an entry. It may wait a few milliseconds for one.
+    /// Applies the next entry, and may wait a few milliseconds for it to arrive.
     ///
     /// @return whether the node has caught up
     boolean catchUp() throws InterruptedException;
@@ -108,7 +111,7 @@ public final class Startup {
     /// Whether a checkpoint of another node has arrived, or the log has closed itself.
     boolean mustReopen();
 
-    /// Closes the log and the data, as far as they are open.
+    /// Closes the log and the data, if they are open.
     void close();
 
     CompletableFuture<Boolean> askLeader(Change change);
@@ -118,7 +121,7 @@ public final class Startup {
 
   private final ClusterSettings settings;
   private final KnownMembers members;
-  private final AtomicReference<Verdict> verdict; // other nodes see it in the presence
+  private final AtomicReference<Verdict> verdict; // reported to other nodes in the presence
   private final PeerView peers;
   private final Node node;
   private final boolean hasVotes;
@@ -219,7 +222,8 @@ public final class Startup {
     return membership != null && membership.hasOtherCopies();
   }
 
-  /// For damage that the inspection has not found.
+  /// Handles damage that the inspection has not found. Starts a repair if possible, and otherwise
+  /// rethrows the failure.
   private void repairOrThrow(RuntimeException failure, boolean isDamage, Verdict.Kind kind)
       throws IOException {
     if (!isDamage || !canCopy()) {
@@ -233,8 +237,9 @@ public final class Startup {
     step = Step.BEGIN;
   }
 
-  /// If shared storage has failed, all nodes wait for a repair that none of them needs. A witness
-  /// keeps its log open for a healthy node, which may need its vote.
+  /// Repeats the inspection periodically after a read error. If shared storage has failed, all
+  /// nodes would otherwise wait for a repair that none of them needs. But a witness keeps its log
+  /// open while a healthy node is present, because that node may need its vote.
   private void inspectAgainIfStuck() throws StartAgainException {
     if (log != null && peers.present().values().stream().anyMatch(Presence::isHealthy)) {
       inspections.endAfter(INSPECT_AGAIN);
@@ -263,7 +268,7 @@ public final class Startup {
       LOG.info(
           "The data of this node is incomplete or damaged, so the node joins the cluster again");
       former = membership;
-      node.setDataAside(); // first, or its tables would count as those of a single node
+      node.setDataAside(); // must come first, or the tables would look like a single node's
       members.forget();
       return Step.SEARCH;
     }
@@ -286,17 +291,17 @@ public final class Startup {
   private Step meetPeers() {
     peers.claims().checkOwnSeat(node.presence());
     if (!hasVotes || members.roster().voters().size() == 2) {
-      peers.presentNow(); // this node may go on alone, but not before it has asked the others
+      peers.presentNow(); // this node may continue alone, but must query the others first
     }
     return Step.AWAIT_PEERS;
   }
 
   /// Whether a majority has about the same time as this node, and has applied the same log. A clock
-  /// that is far ahead would make sessions and messages expire on all nodes. While a node runs, its
-  /// clock does not matter.
+  /// that is far ahead would make sessions and messages expire on all nodes. Once a node is
+  /// running, its clock no longer matters.
   ///
-  /// Only compatible nodes count. So a node of the wrong version never opens its log, and cannot be
-  /// elected and write entries that would stop the others.
+  /// Only compatible nodes count. So a node of the wrong version never opens its log, and cannot
+  /// become the leader and write entries that would stop the other nodes.
   private boolean hasAgreeingMajority() {
     Map<String, Presence> present = peers.present();
     if (mayBeClone(present.values())) {
@@ -310,7 +315,7 @@ public final class Startup {
                 .filter(other -> other.hasSameTime() && roster.votes(other.node()))
                 .filter(other -> !other.health().contradicts(localHealth))
                 .count();
-    if (!hasVotes) { // a majority of those that run
+    if (!hasVotes) { // a majority of the running nodes is enough
       return 2 * agreeing > 1 + present.size() + peers.incompatible().size();
     }
     Map<String, Roster.Seat> seats = new TreeMap<>(roster.seats());
@@ -376,7 +381,8 @@ public final class Startup {
     return Step.BEGIN;
   }
 
-  /// A witness wins an election if it has the longest log, but cannot do the work of a leader.
+  /// Transfers the leadership to a healthy voter. A witness wins an election if it has the longest
+  /// log, but cannot do the work of a leader.
   private void handOver() {
     ReplicatedLog leading = requireNonNull(log);
     Optional<String> successor =
@@ -392,7 +398,8 @@ public final class Startup {
     }
   }
 
-  /// Before the log opens. Otherwise this node would vote as soon as it has the first entries.
+  /// Gives up the vote before the log is opened. Otherwise, this node would vote as soon as it has
+  /// the first entries.
   private Step resign() throws IOException {
     if (!resignation.isGranted()) {
       return step;
@@ -422,13 +429,15 @@ public final class Startup {
       return reopen();
     }
     isForgotten |= seemsForgotten();
-    // The leader sends the whole log before it grants the vote, so the request runs meanwhile.
+    // The leader sends the whole log before it grants the vote, so request the vote while catching
+    // up.
     var unused = hasVote();
     return node.catchUp() ? Step.AWAIT_VOTE : step;
   }
 
-  /// A node that is restored from a snapshot may have given up its vote since. The leader then
-  /// sends it nothing until it joins again.
+  /// Whether the leader seems to have dropped this node. A node that was restored from a snapshot
+  /// may have given up its vote after the snapshot was taken. The leader then sends it nothing
+  /// until it joins again.
   private boolean seemsForgotten() {
     if (requireNonNull(log).leader() != null || !hasVotes) {
       leaderless.endAfter(FORGOTTEN_AFTER);
@@ -439,7 +448,8 @@ public final class Startup {
         && leaderless.tryStart();
   }
 
-  /// A node that has been elected has its vote, although no other node can confirm that.
+  /// Whether this node has its vote, which it requests if necessary. A node that has been elected
+  /// leader has a vote, although no other node can confirm that.
   private boolean hasVote() {
     boolean needsVote = own().phase() == Phase.COPYING || isForgotten;
     return !needsVote || leads() || vote.isGranted();
@@ -449,8 +459,9 @@ public final class Startup {
     return log != null && settings.node().equals(log.leader());
   }
 
-  /// The first entries of a log name the node that created the cluster as the only voter. If that
-  /// node copies the log anew and crashes after these, it can elect itself. It must not serve then.
+  /// Chooses the step after the node has its vote. The first entries of a log name the cluster's
+  /// creator as the only voter. If that node copies the log again and crashes after those entries,
+  /// it can elect itself. It must not serve clients in that state.
   private Step afterVote() throws IOException {
     Phase phase = own().phase();
     boolean votesAlone = requireNonNull(log).status().voters().equals(Set.of(settings.node()));
@@ -484,7 +495,7 @@ public final class Startup {
     return reopen();
   }
 
-  /// A sentence for the log, if the start waits for something unusual.
+  /// Returns a log message if the start is waiting for something unusual, otherwise null.
   public @Nullable String waitsFor() {
     Presence self = node.presence();
     Map<String, Presence> present = peers.present();

@@ -5,10 +5,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The result of a [DataInspection].
 ///
-/// @param membership null if the node has never belonged to a cluster, or that is unknown
-/// @param lastEntry the last entry that the node is known to have stored; -1: none
-/// @param reason what is wrong; empty if the data is intact
-/// @param isReadError whether a file could not be read, so that a later inspection may succeed
+/// @param membership the stored membership, or null if it is unknown or the node has never belonged
+///   to a cluster
+/// @param lastEntry the index of the last entry that the node is known to have stored, or -1 if
+///   there is none
+/// @param reason what is wrong, or an empty string if the data is intact
+/// @param isReadError whether a file could not be read, in which case a later inspection may
+///   succeed
 public record Verdict(
     Kind kind,
     @Nullable Membership membership,
@@ -16,11 +19,12 @@ public record Verdict(
     String reason,
     boolean isReadError) {
   public enum Kind {
-    /// The node can start. It may also be empty.
+    /// The node can start. This includes a node without data.
     INTACT,
-    /// The tables are damaged, but the node's checkpoint and log replace them.
+    /// The tables are damaged, but can be rebuilt from the node's checkpoint and log.
     REBUILD,
-    /// The node needs a copy of another node's data. Until then, it votes with its intact log.
+    /// The node needs a copy of another node's data. Until it gets one, it votes with its intact
+    /// log.
     WITNESS,
     /// The node needs a copy of another node's data, and must not vote.
     DAMAGED_LOG,

@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A file that says which entry of the log the tables end with, so that a start can continue with
-/// them. It has the last two entries, each with the number of commands that the tables then count.
+/// A file that records the last log entry in the tables, so that the node can resume from its
+/// tables at the next start. The file holds the last two entries, each with the tables' command
+/// count after that entry.
 ///
-/// It is never synced. Each entry adds commands, so tables that a crash has left elsewhere match
-/// neither number, and the node starts from its checkpoint.
+/// The file is never synced. Each entry increases the command count, so if a crash leaves the
+/// tables at any other entry, neither count matches, and the node starts from its checkpoint.
 ///
 /// Owner: the thread that applies entries.
 public final class AppliedMark implements AutoCloseable {
@@ -27,23 +28,26 @@ public final class AppliedMark implements AutoCloseable {
   private static final String FILE = "tables";
   private static final int CHECKED_BYTES = 6 * Long.BYTES;
 
-  /// @param commands -1 while the entry is being applied
+  /// @param commands the tables' command count after the entry, or -1 while the entry is being
+  ///   applied
   public record Point(Position entry, long commands) {
     static final Point NONE = new Point(Position.NONE, -1);
   }
 
-  /// What the last run has left.
+  /// The mark that the previous run left behind.
   public record Left(Point before, Point last) {
     public static final Left NOTHING = new Left(Point.NONE, Point.NONE);
 
-    /// The last entry in tables that count these commands; null: unknown.
+    /// Returns the last entry in tables that have the given command count, or null if it is
+    /// unknown.
     public @Nullable Position entryAt(long commands) {
       return commands == last.commands
           ? last.entry
           : commands == before.commands ? before.entry : null;
     }
 
-    /// The index of the entry that was being applied; -1: none.
+    /// Returns the index of the entry that was being applied when the run ended, or -1 if there was
+    /// none.
     public long unfinished() {
       return last.commands < 0 ? last.entry.index() : -1;
     }
@@ -87,7 +91,7 @@ public final class AppliedMark implements AutoCloseable {
     bytes.putLong(checksum(bytes)).flip();
     try {
       file.write(bytes, 0);
-    } catch (IOException e) { // an old mark only costs time
+    } catch (IOException e) { // a stale mark only slows down the next start
       LOG.debug("The last applied entry cannot be recorded: {}", e.toString());
     }
   }

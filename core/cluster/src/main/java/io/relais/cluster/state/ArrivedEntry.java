@@ -21,7 +21,7 @@ public final class ArrivedEntry {
   }
 
   /// Decodes the entry and releases its bytes, which the garbage collector can then free while the
-  /// entry is applied. Call it once.
+  /// entry is applied. May be called only once.
   public LogEntry take() {
     ByteBuffer encoded = requireNonNull(bytes);
     bytes = null;

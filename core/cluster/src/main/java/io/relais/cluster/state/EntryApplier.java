@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies entries of the log to the state: while a node runs, when it starts, and in a `Recovery`.
-/// It names an entry that ends the node, because the same entry can end all of them.
+/// Applies log entries to the state: while a node runs, when it starts, and during a `Recovery`. If
+/// an entry crashes the node, this class logs which entry it was, because the same entry can crash
+/// all nodes.
 ///
 /// Owner: the thread that starts the node, then the applier. Any thread may call [#last].
 public final class EntryApplier implements AutoCloseable {
@@ -31,9 +32,11 @@ public final class EntryApplier implements AutoCloseable {
   private final SystemClocks clocks;
   private volatile Position last;
 
-  /// @param last the entry that the tables end with
-  /// @param mark is closed with this; null: no start continues with these tables
-  /// @param unfinished the index of the entry at which the last run has ended; -1: none
+  /// @param last the last entry that the tables contain
+  /// @param mark records the progress, and is closed by [#close]. Null if no later start resumes
+  ///   from these tables
+  /// @param unfinished the index of the entry that was being applied when the last run ended, or -1
+  ///   if there was none
   public EntryApplier(
       NodeState nodeState, Position last, @Nullable AppliedMark mark, long unfinished) {
     this.own = nodeState;
@@ -50,18 +53,19 @@ public final class EntryApplier implements AutoCloseable {
     return last;
   }
 
-  /// For an entry that nobody waits for.
+  /// Applies an entry whose outcomes nobody is waiting for.
   public void replay(Position at, byte[] entry) {
     var unused = apply(at, LogEntry.read(entry), false, (unused2, unused3) -> {});
   }
 
-  /// Applies an entry and writes it. The caller flushes the effects.
+  /// Applies an entry and writes the changes. The caller flushes the effects.
   ///
-  /// @param outcomes gets the commands with their outcomes
-  /// @return false if it was applied before, or its sender had been given up
+  /// @param outcomes receives each command with its outcome
+  /// @return false if the entry was ignored, because it was applied before or its sender had been
+  ///   declared down
   public boolean apply(
       Position at, LogEntry entry, boolean isOwn, BiConsumer<Command, Outcome> outcomes) {
-    if (at.index() == unfinished) { // a lack of memory leaves no time to say so
+    if (at.index() == unfinished) { // log this now, because an out-of-memory exit leaves no time
       LOG.warn(
           "The last run ended while applying {}. {}",
           name(at, entry),
@@ -70,7 +74,7 @@ public final class EntryApplier implements AutoCloseable {
     try {
       return applyAndWrite(at, entry, isOwn, outcomes);
     } catch (StoreException e) {
-      throw e; // the disk of this node, and not the entry
+      throw e; // caused by this node's disk, not by the entry
     } catch (RuntimeException | Error e) {
       LOG.error("This node cannot apply {}. {}", name(at, entry), WAY_OUT.formatted(at.index()));
       throw e;
@@ -94,8 +98,8 @@ public final class EntryApplier implements AutoCloseable {
       }
     }
     note(before, new Point(at, state.position()));
-    // Each entry is written on its own, so a command reads the same data on all nodes. No sync is
-    // necessary, because the log is already on disk.
+    // Each entry is written separately, so that a command reads the same data on all nodes. No sync
+    // is necessary, because the log is already on disk.
     state.commitLater(
         hasTime
             ? clocks.onEntry(entry.begin().node(), now, entry.wallMillis())
@@ -112,7 +116,8 @@ public final class EntryApplier implements AutoCloseable {
     }
   }
 
-  /// Like "entry 7 of the log, from n2, with the commands {Append=2}".
+  /// Describes an entry for messages, for example "entry 7 of the log, from n2, with the commands
+  /// {Append=2}".
   public static String name(Position at, LogEntry entry) {
     return "entry %d of the log, from %s, with the commands %s"
         .formatted(
@@ -126,7 +131,7 @@ public final class EntryApplier implements AutoCloseable {
                         Collectors.counting())));
   }
 
-  /// Does not close the state.
+  /// Closes the mark, but not the state.
   @Override
   public void close() {
     if (mark != null) {

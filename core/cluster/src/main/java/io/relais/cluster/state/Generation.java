@@ -45,7 +45,8 @@ public final class Generation {
         && sizes.delayedMessages() == 0;
   }
 
-  /// The command for a state that [#isUnused]. If several nodes send it, the first one wins.
+  /// Returns the command that stores the newest generation, for a state where [#isUnused] is true.
+  /// If several nodes send the command, the first one wins.
   public static Command storeNewest() {
     return new Command.PutDocument(COLLECTION, ID, true, Integer.toString(NEWEST));
   }

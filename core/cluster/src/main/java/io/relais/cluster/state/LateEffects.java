@@ -12,17 +12,18 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Effects that happen before the broker is ready. No clients are connected at that time, so only
-/// new shared queues matter. They are remembered until the broker is there.
+/// Receives the effects that happen before the broker is ready, and forwards all effects
+/// afterwards. No clients are connected before then, so only new shared queues matter. They are
+/// remembered until the broker is ready.
 ///
-/// Owner: the same as the state.
+/// Owner: the owner of the state.
 public final class LateEffects implements Effects {
   private @Nullable Effects target;
   private long applied;
   private final Map<SubscriptionFilter, Long> queues = new LinkedHashMap<>();
   private final Map<SubscriptionFilter, Long> orphans = new LinkedHashMap<>();
 
-  /// Passes on what was remembered, and everything from now on.
+  /// Passes the remembered effects to the target, and forwards all later effects to it.
   public void begin(Effects to) {
     target = to;
     to.applied(applied);

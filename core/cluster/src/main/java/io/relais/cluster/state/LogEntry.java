@@ -12,11 +12,12 @@ import java.util.List;
 
 /// An entry of the cluster's log: a batch of commands that all nodes apply.
 ///
-/// @param format the cluster format in which it was written
+/// @param format the cluster format in which the entry was written
 /// @param begin identifies the batch
-/// @param logTimeMillis the log time of the node that sent it
-/// @param wallMillis the system time of that node
-/// @param report the state of that node after an earlier entry. Format 1 has none
+/// @param logTimeMillis the log time of the sending node
+/// @param wallMillis the system time of the sending node
+/// @param report the digest of the sending node's state after an earlier entry. Format 1 has no
+///   report
 public record LogEntry(
     int format,
     Command.BeginBatch begin,
@@ -25,7 +26,7 @@ public record LogEntry(
     Report report,
     List<Command> commands) {
 
-  /// Begins to write one. Its commands follow.
+  /// Writes the header of an entry. The caller appends the commands.
   public static ByteWriter begin(
       int format, Command.BeginBatch begin, long logTimeMillis, long wallMillis, Report report) {
     var to = new ByteWriter(1024);
@@ -46,7 +47,7 @@ public record LogEntry(
     return new LogEntry(format, begin, logTimeMillis, wallMillis, report, List.of());
   }
 
-  /// Reads only the log time, which follows the format.
+  /// Reads only the log time of an encoded entry. It comes right after the format byte.
   public static long logTimeOf(byte[] bytes) {
     return new ByteReader(bytes, 1).u8();
   }

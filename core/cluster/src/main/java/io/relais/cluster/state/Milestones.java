@@ -6,9 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The entries by which other nodes can tell whether this node has applied the same log: the last
-/// one, and the beginning of each recent term. A cluster that continues from older snapshots always
-/// begins with a new term, so the fork is among them.
+/// The entries that let other nodes check whether this node has applied the same log: the last
+/// entry, and the first entry of each recent term. A cluster that continues from older snapshots
+/// always starts a new term, so the point where the logs fork is among these entries.
 ///
 /// Owner: the applier writes, and any thread reads. Limits: [#TERMS_MAX] terms.
 public final class Milestones {
@@ -24,13 +24,13 @@ public final class Milestones {
   void onApplied(Position at, long logTimeMillis) {
     Milestone previous = last;
     if (at.term() != previous.term()) {
-      // The indexes in between belong to entries of the log itself, which no node applies.
+      // Any indexes in between belong to the log's internal entries, which no node applies.
       add(List.of(new Milestone(at.term(), previous.index() + 1, logTimeMillis)));
     }
     last = new Milestone(at.term(), at.index(), logTimeMillis);
   }
 
-  /// Adds the beginnings of terms, for example those that an earlier run has stored.
+  /// Adds the first entries of terms, for example those that an earlier run has stored.
   public void add(List<Milestone> more) {
     List<Milestone> all =
         Stream.concat(termStarts.stream(), more.stream())
@@ -44,7 +44,7 @@ public final class Milestones {
     return termStarts;
   }
 
-  /// Without the first checkpoint of a cluster, which is not an entry.
+  /// Returns all milestones, except for the first checkpoint of a cluster, which is not an entry.
   public List<Milestone> all() {
     return Stream.concat(termStarts.stream(), Stream.of(last))
         .filter(milestone -> milestone.term() > 0)

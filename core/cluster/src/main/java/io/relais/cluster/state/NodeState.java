@@ -15,12 +15,12 @@ import org.slf4j.LoggerFactory;
 public final class NodeState {
   private static final Logger LOG = LoggerFactory.getLogger(NodeState.class);
 
-  /// The approximate size of the messages in a batch.
+  /// The approximate limit for the total size of the messages in a batch.
   public static final long BATCH_BYTES = 4 << 20;
 
   private static final int FIRED_AT_ONCE_MAX = 1_000;
 
-  /// A report from another node is usually younger than this.
+  /// The log time reported by another node is usually more recent than this.
   private static final long REPORT_AGE_MILLIS = 1_000;
 
   public final Clock clock;
@@ -28,15 +28,16 @@ public final class NodeState {
   public final State state;
   public final LateEffects effects = new LateEffects();
   public final SyncTimes syncs;
-  public final SyncSchedule syncSchedule = new SyncSchedule(); // of a single node
+  public final SyncSchedule syncSchedule = new SyncSchedule(); // used only on a single node
   public final Replication replication = new Replication();
   private volatile long startMillis;
   private final long startNanos;
   private final long startWallMillis;
 
-  /// Restores the state from the tables. The log time lacks the downtime until [#resumeTime].
+  /// Restores the state from the tables. The log time does not include the downtime until
+  /// [#resumeTime] is called.
   ///
-  /// @throws StoreException if they cannot be read
+  /// @throws StoreException if the tables cannot be read
   public NodeState(Tables tables, Clock clock) {
     this.clock = clock;
     this.syncs = new SyncTimes(clock);
@@ -44,13 +45,14 @@ public final class NodeState {
     this.state = State.open(tables, effects, restored -> LOG.info("Restored {} so far", restored));
     this.startMillis = state.logTimeMillis();
     this.startWallMillis = clock.millis();
-    this.startNanos = clock.nanos(); // not earlier: a restore takes time
+    this.startNanos = clock.nanos(); // read last, because the restore takes time
   }
 
   /// Sets the log time after a start. In a cluster, the node must have caught up first, because an
-  /// older state may be from before the system clocks were corrected.
+  /// older state may predate a correction of the system clocks.
   ///
-  /// @param reportedMillis the log time that running nodes have just reported; 0: there is none
+  /// @param reportedMillis the log time that running nodes have just reported, or 0 if there is
+  ///   none
   public void resumeTime(long reportedMillis) {
     long estimate = estimatedTimeMillis();
     boolean isConfirmed =
@@ -58,8 +60,9 @@ public final class NodeState {
     advanceTo(reportedMillis == 0 || isConfirmed ? estimate : reportedMillis);
   }
 
-  /// The log time of the last write, plus the system time that has passed since then. It uses the
-  /// system time from the start, when a cluster's nodes have compared their clocks.
+  /// Returns the log time of the last write, plus the system time that has passed since then. The
+  /// estimate uses the system time from startup, when the nodes of a cluster have compared their
+  /// clocks, and adds the monotonic time since startup.
   long estimatedTimeMillis() {
     long wallMillis = startWallMillis + (clock.nanos() - startNanos) / 1_000_000;
     return state.wallMillis() == 0
@@ -67,12 +70,13 @@ public final class NodeState {
         : state.logTimeMillis() + Math.max(0, wallMillis - state.wallMillis());
   }
 
-  /// See `Store.logTimeMillis`. Any thread.
+  /// See `Store.logTimeMillis`. May be called from any thread.
   public long logTimeMillis() {
     return startMillis + (clock.nanos() - startNanos) / 1_000_000;
   }
 
-  /// Another node's log time is ahead: continue from there. Called by the applier.
+  /// Advances the log time if the given time, such as another node's log time, is ahead of it.
+  /// Called by the applier.
   @SuppressWarnings("NonAtomicVolatileUpdate") // only the applier writes
   void advanceTo(long millis) {
     long behind = millis - logTimeMillis();
@@ -102,7 +106,7 @@ public final class NodeState {
     return any;
   }
 
-  /// Writes the batch. When this returns, it is on disk.
+  /// Writes and syncs the batch. When this returns, the batch is on disk.
   public void commit() {
     syncs.begin();
     state.commit(clock.millis());

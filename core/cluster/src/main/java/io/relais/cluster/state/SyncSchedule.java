@@ -3,13 +3,13 @@ package io.relais.cluster.state;
 import io.relais.storage.Command;
 import java.time.Duration;
 
-/// Decides when a single node syncs writes for which no client is waiting. Every sync wears flash
-/// memory, so QoS 0 messages and the offsets of sinks share one sync per interval.
+/// Decides when a single node syncs writes for which no client is waiting. Every sync wears out
+/// flash memory, so QoS 0 messages and the offsets of sinks share one sync per interval.
 ///
 /// Owner: the applier. Any thread may call [#setInterval] and [#interval].
 public final class SyncSchedule {
-  /// How long a command whose outcome comes with the next sync can wait. This is also the shortest
-  /// interval.
+  /// The maximum delay of a sync while a command's outcome is waiting for it. This is also the
+  /// shortest sync interval.
   public static final Duration SHORTEST = Duration.ofMillis(5);
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -20,8 +20,8 @@ public final class SyncSchedule {
   private long outcomesDueMillis = NEVER;
   private long lingerEndMillis = NEVER;
 
-  /// Whether nothing depends on this command being on disk, so that its outcome can leave as soon
-  /// as it is written.
+  /// Whether nothing depends on this command being on disk, so that its outcome can be sent as soon
+  /// as the command is written.
   public static boolean canWaitForInterval(Command command) {
     return switch (command) {
       case Command.Append append -> append.message().qos() == 0;
@@ -45,13 +45,14 @@ public final class SyncSchedule {
     hasUnsyncedWrites = true;
   }
 
-  /// An outcome is waiting for the next sync.
+  /// Records that an outcome is waiting for the next sync.
   public void onOutcomeHeld(long nowMillis) {
     outcomesDueMillis = Math.min(outcomesDueMillis, nowMillis + SHORTEST.toMillis());
   }
 
-  /// Subscribers are about to get stored messages. For [#SHORTEST], their acknowledgements wait for
-  /// the next batch, so that they need no write of their own. The next sync ends this period.
+  /// Starts a linger period, because subscribers are about to receive stored messages. For
+  /// [#SHORTEST], their acknowledgements wait for the next batch, so that they need no write of
+  /// their own. The next sync ends this period.
   public void beginLinger(long nowMillis) {
     lingerEndMillis = nowMillis + SHORTEST.toMillis();
   }
@@ -64,12 +65,13 @@ public final class SyncSchedule {
     return lingerEndMillis != NEVER && nowMillis < lingerEndMillis;
   }
 
-  /// An acknowledgement was applied. If it may have lingered, that time counts toward its sync.
+  /// Records that an acknowledgement was applied. Any time that it may have lingered counts towards
+  /// the deadline for its sync.
   public void onAcknowledgement() {
     outcomesDueMillis = Math.min(outcomesDueMillis, lingerEndMillis);
   }
 
-  /// When the applier must run again, even if nobody wakes it.
+  /// Returns the time at which the applier must run again, even if nothing wakes it.
   public long wakeMillis() {
     return Math.min(dueMillis(), lingerEndMillis);
   }
@@ -85,7 +87,8 @@ public final class SyncSchedule {
     return dueMillis() != NEVER;
   }
 
-  /// The time of the next sync. After a quiet interval, the first write is synced at once.
+  /// Returns the time of the next sync. After an interval without syncs, the first write is synced
+  /// immediately.
   public long dueMillis() {
     return Math.min(
         outcomesDueMillis, hasUnsyncedWrites ? lastSyncMillis + interval.toMillis() : NEVER);

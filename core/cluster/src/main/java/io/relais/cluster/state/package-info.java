@@ -1,5 +1,5 @@
-/// Applies log entries to the state of this node, and records how far the node has come. Start with
-/// `NodeState` and `EntryApplier`.
+/// Applies log entries to the state of this node, and records the node's position in the log. Start
+/// with `NodeState` and `EntryApplier`.
 ///
 /// This package is internal.
 @NullMarked

@@ -21,7 +21,8 @@ public final class CalendarTime {
   private static final Logger LOG = LoggerFactory.getLogger(CalendarTime.class);
   private static final String DOCUMENT_ID = "clock-offsets";
 
-  /// If reading both clocks takes longer, the thread was paused, and the offset is not reliable.
+  /// If reading both clocks takes longer than this, the thread was paused, and the measured offset
+  /// is not reliable.
   private static final long READING_MILLIS_MAX = 100;
 
   /// @param checkedMillis the log time of the last comparison with the system clock
@@ -33,8 +34,8 @@ public final class CalendarTime {
   private final String documentId;
   private volatile Known known;
 
-  /// @param documents the collection `installation`
-  /// @param clusterNode the name of this node; null for a single node, whose name can change
+  /// @param documents supplies the documents of the `installation` collection
+  /// @param clusterNode the name of this node, or null for a single node, whose name can change
   /// @param startMillis the first log time of this run of the node
   public CalendarTime(
       InstantSource clock,
@@ -51,8 +52,8 @@ public final class CalendarTime {
     this.known = new Known(stored.afterStart(startMillis, offsetMillis), startMillis);
   }
 
-  /// A node without offsets of its own, such as a new member of a cluster, copies the offsets of a
-  /// node whose clock agrees with its own.
+  /// Loads this node's stored offsets. A node without offsets of its own, such as a new member of a
+  /// cluster, copies the offsets of a node whose clock agrees with its own.
   private static ClockOffsets restore(Map<String, String> documents, String id, long offsetMillis) {
     String stored = documents.get(id);
     if (stored != null) {
@@ -84,7 +85,8 @@ public final class CalendarTime {
     return Instant.ofEpochMilli(logTimeMillis).plusMillis(check().offsets.millisAt(logTimeMillis));
   }
 
-  /// The log time at which the system clock will show this time, unless it is stepped before.
+  /// Returns the log time at which the system clock will show the given time, unless the clock is
+  /// stepped before then.
   public long toLogTimeMillis(Instant time) {
     return time.toEpochMilli() - check().offsets.currentMillis();
   }
@@ -95,9 +97,10 @@ public final class CalendarTime {
   }
 
   /// Records a step of the system clock. Conversions follow a step immediately, but only regular
-  /// calls of this method tell when the step happened.
+  /// calls of this method establish when the step happened.
   ///
-  /// @return the size of the step since the last call, or zero. Negative: the clock went back
+  /// @return the size of the step since the last call, or zero if there was none. A negative value
+  ///   means that the clock was set back
   public Duration update() {
     long before = known.offsets.currentMillis();
     Known checked = check();

@@ -13,7 +13,7 @@ import java.util.StringJoiner;
 final class ClockOffsets {
   static final int PERIODS_MAX = 1_000;
 
-  /// A smaller change of the offset is not a step of the clock.
+  /// A change of the offset that is smaller than this does not count as a step of the clock.
   private static final long TOLERANCE_MILLIS = 1_000;
 
   private static final long TRUSTED_AFTER_MILLIS = Duration.ofDays(1).toMillis();
@@ -21,10 +21,11 @@ final class ClockOffsets {
   /// Covers the times from before the first recorded period.
   private static final Period FIRST = new Period(Long.MIN_VALUE, 0);
 
-  /// Log time has always been equal to the system clock.
+  /// The offsets of a node whose log time has always been equal to the system clock.
   static final ClockOffsets NONE = new ClockOffsets(List.of(FIRST));
 
-  /// @param startMillis in log time. The period ends where the next period starts
+  /// @param startMillis the log time at which the period starts. It ends where the next period
+  ///   starts
   private record Period(long startMillis, long offsetMillis) {}
 
   private final List<Period> periods;
@@ -33,9 +34,9 @@ final class ClockOffsets {
     this.periods = periods;
   }
 
-  /// Reads the result of [#format].
+  /// Parses the result of [#format].
   ///
-  /// @throws IllegalArgumentException if the text has another format
+  /// @throws IllegalArgumentException if the string has a different format
   static ClockOffsets parse(String text) {
     List<Period> periods = new ArrayList<>(List.of(FIRST));
     for (String pair : text.isEmpty() ? new String[0] : text.split(" ", -1)) {
@@ -49,7 +50,7 @@ final class ClockOffsets {
     return new ClockOffsets(periods);
   }
 
-  /// `START:OFFSET` for each change of the offset, separated by spaces.
+  /// Returns one `START:OFFSET` pair for each change of the offset, separated by spaces.
   String format() {
     var text = new StringJoiner(" ");
     for (int i = 1; i < periods.size(); i++) {
@@ -106,8 +107,8 @@ final class ClockOffsets {
     return new ClockOffsets(next);
   }
 
-  /// The index of the past period whose times move least, relative to their age, if they get the
-  /// offset of the previous period.
+  /// Returns the index of the past period that is best merged into its predecessor: the one whose
+  /// times would shift least, relative to their age.
   private static int leastImportant(List<Period> periods) {
     long nowMillis = periods.getLast().startMillis;
     int best = 1;

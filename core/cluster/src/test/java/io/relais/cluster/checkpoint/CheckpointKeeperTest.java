@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// When checkpoints are due, which depends on neither the storage nor the thread.
+/// Tests when checkpoints are due. This needs neither storage nor a thread.
 class CheckpointKeeperTest {
   private final ManualClock clock = new ManualClock();
 

@@ -53,7 +53,7 @@ class SlowNodesTest {
     assertThat(slow.names()).isEmpty();
   }
 
-  /// Applies one entry a second.
+  /// Applies one entry at the given second, and polls. The tests apply one entry per second.
   private void apply(int second, int bytes, long appliedByOther) {
     long nanos = Duration.ofSeconds(second).toNanos();
     applied = appliedByOther;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What an [ExternalLog] passes to its replica, while its server fails.
+/// Tests which entries an [ExternalLog] passes to its replica when its server fails.
 @Tag("modules")
 class ExternalEntriesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -229,7 +229,10 @@ class ExternalEntriesTest {
         .hasMessageContaining("records from another cluster");
   }
 
-  /// @return its index, when a heartbeat has followed it
+  /// Proposes an entry while the server delivers nothing to readers, and waits until a heartbeat
+  /// has followed the entry.
+  ///
+  /// @return the index of the entry
   private long proposeUnread(byte[] entry) {
     server.deliver(false);
     long start = server.end();

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// A [LogServer] that a test can make fail in all the ways that real ones do.
+/// An in-memory [LogServer] with which a test can simulate all the failures of a real server.
 ///
-/// Owner: its monitor.
+/// Owner: guarded by its monitor.
 final class MemoryServer implements LogServer {
   private final TreeMap<Long, byte[]> records = new TreeMap<>();
   private long next;
-  private int run; // connections of earlier runs are broken
+  private int run; // a restart increments this, which breaks older connections
   private boolean confirms = true;
   private boolean hasUnconfirmed;
   private boolean delivers = true;
@@ -51,7 +51,7 @@ final class MemoryServer implements LogServer {
     return next;
   }
 
-  /// Breaks all connections, and forgets the records from an index on.
+  /// Simulates a restart that breaks all connections and loses the records from index `from` on.
   synchronized void restartWithout(long from) {
     records.tailMap(from).clear();
     next = from;
@@ -59,17 +59,18 @@ final class MemoryServer implements LogServer {
     notifyAll();
   }
 
-  /// Uses indexes without a record.
+  /// Advances the next index without storing records.
   synchronized void skip(int indexes) {
     next += indexes;
   }
 
-  /// Without telling the readers, as retention does.
+  /// Deletes all records without notifying the readers, as retention does.
   synchronized void deleteAll() {
     records.clear();
   }
 
-  /// @param enabled false: entries appear, but their writers wait
+  /// @param enabled whether to confirm writes. If false, entries are stored, but their writers keep
+  ///   waiting
   synchronized void confirm(boolean enabled) {
     confirms = enabled;
     notifyAll();
@@ -79,13 +80,14 @@ final class MemoryServer implements LogServer {
     return hasUnconfirmed;
   }
 
-  /// @param enabled false: writers get their confirmations, but readers get nothing
+  /// @param enabled whether to deliver records. If false, writers get their confirmations, but
+  ///   readers get nothing
   synchronized void deliver(boolean enabled) {
     delivers = enabled;
     notifyAll();
   }
 
-  /// Connecting and reading records now take this long, which is more than the timeout.
+  /// Delays connecting and reading records by `by`, which is longer than the timeout.
   void slowDown(Duration by) {
     delay = by;
   }
@@ -99,7 +101,7 @@ final class MemoryServer implements LogServer {
         .toList();
   }
 
-  /// Forgets a record, and leaves the connections open.
+  /// Overwrites a record, and leaves the connections open.
   synchronized void replace(long index, byte[] record) {
     records.put(index, record);
   }
@@ -135,7 +137,7 @@ final class MemoryServer implements LogServer {
     }
 
     @Override
-    @SuppressWarnings("WaitNotInLoop") // an empty answer is allowed
+    @SuppressWarnings("WaitNotInLoop") // an empty result is allowed
     public List<Stored> read() throws IOException, InterruptedException {
       synchronized (server) {
         if (!delivers || records.tailMap(from).isEmpty()) {

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// Counts the applier's wake-ups, writes and syncs for stored messages. The test takes the
-/// applier's steps, and passes the time.
+/// Counts the applier's wake-ups, writes and syncs for stored messages. The test runs the applier
+/// step by step, and advances the clock.
 class LocalOrderTest {
   private record Cost(int wakeUps, int writes, int syncs) {}
 
@@ -29,7 +29,7 @@ class LocalOrderTest {
   private final Requests requests = new Requests();
   private final Lane lane = requests.lane(Runnable::run);
   private final LocalOrder order;
-  private long timeoutNanos; // when the applier stops waiting
+  private long timeoutNanos; // the time at which the applier stops waiting
   private long epoch;
   private long acknowledged;
   private long confirmed;

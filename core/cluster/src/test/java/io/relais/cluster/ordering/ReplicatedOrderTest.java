@@ -44,7 +44,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReplicatedOrderTest {
-  /// A log that contains one entry, and takes others at once. The node n2 is silent.
+  /// A log that starts with one entry, and accepts further entries immediately. Node n2 is always
+  /// silent.
   private record ShortLog(Replica replica) implements ReplicatedLog {
     static ReplicatedLog open(byte[] first, Replica replica) {
       replica.apply(new Position(0, 0), first);
@@ -107,7 +108,8 @@ class ReplicatedOrderTest {
     }
   }
 
-  /// The applier submits the next command, so one is waiting whenever it could send an entry.
+  /// Submits each next command on the applier's thread, so that a command is always waiting when
+  /// the applier could send an entry.
   private static void submitWithoutEnd(Lane lane, Store store) {
     if (!store.clientIds().isEmpty()) {
       lane.submit(new Command.EndSession("nobody"), _ -> submitWithoutEnd(lane, store));
@@ -167,8 +169,8 @@ class ReplicatedOrderTest {
     order.close();
   }
 
-  /// The random part of an incarnation can make it lower than the last one, which the node learns
-  /// only from the log.
+  /// An incarnation number has a random part, so it can be lower than the previous incarnation,
+  /// which the node learns only from the log.
   @Test
   void a_restarted_node_frees_exclusive_filters_even_if_its_last_incarnation_was_higher()
       throws InterruptedException {
@@ -216,7 +218,7 @@ class ReplicatedOrderTest {
     assertThat(view.committed() - view.applied()).isEqualTo(40);
   }
 
-  /// The view of n1, one of four voters, whose log has ended at entry 10.
+  /// Returns the cluster view of n1, one of four voters, whose log ends at entry 10.
   private static ClusterView viewWithoutLeader(Presence... others) {
     Map<String, Presence> present =
         Stream.of(others).collect(Collectors.toMap(Presence::node, other -> other));

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class LinkBusTest {
-  /// Writes down what happened to the links.
+  /// Records the events of the links.
   private static final class Noted implements Bus.Receiver {
     final BlockingQueue<String> notes = new LinkedBlockingQueue<>();
 

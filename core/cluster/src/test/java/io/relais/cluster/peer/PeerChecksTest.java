@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/// The checks of n1, while another process claims to be n3.
+/// Tests the checks that n1 performs while another process claims to be n3.
 class PeerChecksTest implements Peers.Duties, PeerChecks.Network {
   private static final InetSocketAddress KNOWN = TestPresence.address("n3");
   private static final InetSocketAddress CLAIMED = TestPresence.address("other");

@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// What strangers can do at the port of a node.
+/// Tests what unknown clients can do on a node's cluster port.
 class PeersTest {
   private static final int MAGIC = 0x52_4C_43_33;
   private static final int ENTRY = 1;
@@ -108,7 +108,7 @@ class PeersTest {
     return out;
   }
 
-  /// Waits until the node has closed this connection.
+  /// Waits up to `millis`, and returns whether the node has closed this connection.
   private static boolean isClosed(Socket client, int millis) throws IOException {
     client.setSoTimeout(millis);
     try {
@@ -132,7 +132,7 @@ class PeersTest {
     assertThat(isClosed(strangers.getLast(), 1)).isFalse();
   }
 
-  /// A node that joins a cluster again closes its listener and opens a new one.
+  /// This matters because a node that rejoins a cluster closes its listener and opens a new one.
   @Test
   void the_address_is_free_as_soon_as_a_node_has_closed() throws IOException {
     for (int i = 0; i < 100; i++) {
@@ -261,15 +261,16 @@ class PeersTest {
     return duties.presence();
   }
 
-  /// Says that n2 is there, until the node opens a watch.
+  /// Responds to presence requests as n2 until the node opens a watch, and returns the link of that
+  /// watch.
   private Link awaitWatch(ServerSocket n2) throws IOException {
     while (true) {
       var link = new Link(n2.accept(), null, false);
-      // Without the buffer of the link, which would also take what follows the greeting.
+      // Bypass the link's buffer, which would also consume the bytes after the greeting.
       var greeting = new DataInputStream(link.socket.getInputStream());
       greeting.skipNBytes(Integer.BYTES + 3);
       assertThat(greeting.readUTF()).isEqualTo("n1");
-      var _ = greeting.readUTF(); // its cluster
+      var _ = greeting.readUTF(); // the sender's cluster ID
       int kind = greeting.read();
       if (kind == Peers.Request.WATCH.ordinal()) {
         assertThat(greeting.readUTF()).isEqualTo("n2");
@@ -307,7 +308,7 @@ class PeersTest {
     }
   }
 
-  /// If this fails, read "Rolling upgrades" in CONTRIBUTING.md before you change it.
+  /// If this test fails, read "Rolling upgrades" in CONTRIBUTING.md before you change the test.
   @Test
   void the_greeting_of_format_2_never_changes() throws IOException {
     try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -336,7 +337,7 @@ class PeersTest {
         .contains("RESIGN", "JOIN", "REMOVE", "TRANSFER", "DRAIN", "RESUME");
   }
 
-  /// If this fails, read "Rolling upgrades" in CONTRIBUTING.md before you change it.
+  /// If this test fails, read "Rolling upgrades" in CONTRIBUTING.md before you change the test.
   @Test
   void the_presence_of_format_1_never_changes_but_may_grow() throws IOException {
     Roster roster =

@@ -18,7 +18,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// These members have no log files, because their log is external or they have not copied it yet.
+/// The members in these tests have no log files, as if their log were external or they had not
+/// copied it yet.
 class MembershipFilesTest {
   private final Path data;
   private final MembershipFiles files;

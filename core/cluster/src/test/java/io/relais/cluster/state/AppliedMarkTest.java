@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a start learns about the tables that the last run has left.
+/// Tests what a starting node learns about the tables that the previous run left behind.
 class AppliedMarkTest {
   private static final Position FIRST = new Position(1, 7);
   private static final Position SECOND = new Position(2, 9);

@@ -16,7 +16,7 @@ class LogEntryTest {
     return LogEntry.begin(format, new Command.BeginBatch("n1", 3, 12), 4, 5, report).copy();
   }
 
-  /// If this fails, read "Rolling upgrades" in CONTRIBUTING.md before you change it.
+  /// If this test fails, read "Rolling upgrades" in CONTRIBUTING.md before you change the test.
   @Test
   void the_head_of_format_2_never_changes() {
     assertThat(HexFormat.of().formatHex(entry))

@@ -4,40 +4,45 @@ import io.relais.connectors.Remote;
 import java.io.IOException;
 import java.util.List;
 
-/// A server that knows users. [DirectorySource] asks it.
+/// A server that stores user accounts. [DirectorySource] queries it.
 ///
 /// Owner: immutable.
 public interface Directory {
-  /// Stands for the user name in queries, keys and filters.
+  /// The placeholder for the user name in queries, keys and filters.
   String USERNAME = "${username}";
 
-  /// The name that Relais looks up to see whether a server works.
+  /// The user name that Relais looks up to check whether a server works.
   String PROBE = "relais-probe";
 
-  /// The keys of a section of `authentication`.
+  /// The settings of one section of `authentication`.
   interface Settings {
     Directory directory();
 
-    /// Directories with a lower rank are asked first.
+    /// Directories with a lower rank are queried first.
     int rank();
   }
 
-  /// The name of its section in the configuration.
+  /// Returns the name of this directory's section in the configuration.
   String name();
 
   Remote remote();
 
-  /// @param remote that of [#remote], with its addresses in the order in which they are tried
+  /// @param remote the result of [#remote], with its addresses in the order in which they should be
+  ///   tried
   Link connect(Remote remote) throws IOException;
 
-  /// A connection. Its methods wait for the server. After an exception, it is only closed.
+  /// A connection to the server. Its methods block until the server responds. After an exception,
+  /// callers only close the connection.
   ///
   /// Owner: one thread at a time.
   interface Link {
-    /// @param password empty: the client has none that could be right
+    /// Looks up a user.
+    ///
+    /// @param password the client's password, or an empty string if the client sent none that could
+    ///   be valid
     Finding ask(String username, String clientId, String password) throws IOException;
 
-    /// Checks that the server answers.
+    /// Checks that the server responds.
     default void probe() throws IOException {
       var unused = ask(PROBE, PROBE, "");
     }
@@ -45,25 +50,28 @@ public interface Directory {
     void close();
   }
 
-  /// What the server says about a user.
+  /// The result of looking up a user.
   sealed interface Finding {
-    /// Servers often ignore case and trailing spaces, but access rules and bans do not.
+    /// The result for a user name that matches only inexactly. Servers often ignore case and
+    /// trailing spaces, but access rules and bans do not.
     Finding OTHER_SPELLING =
         new Wrong("the user name does not exactly match the name in the directory");
 
     record Unknown() implements Finding {}
 
-    /// The server has checked the password.
+    /// The server has checked the password, and it is correct.
     record Right(List<String> groups) implements Finding {
       public Right() {
         this(List.of());
       }
     }
 
-    /// @param why for operators
+    /// The credentials are wrong.
+    ///
+    /// @param why the reason, for operators
     record Wrong(String why) implements Finding {}
 
-    /// Relais must check the password.
+    /// The server has returned the stored hash, so Relais must check the password itself.
     record Stored(HashFormat format, String hash, String salt, List<String> groups)
         implements Finding {
       public Stored(HashFormat format, String hash, String salt) {
@@ -72,7 +80,7 @@ public interface Directory {
 
       @Override
       public String toString() {
-        return "Stored"; // no hash in logs
+        return "Stored"; // keeps the hash out of logs
       }
     }
   }

@@ -36,13 +36,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks logins with a [Directory]. If there is no clear answer in time, the client is refused.
+/// Checks logins against a [Directory]. If there is no definite result within the timeout, the
+/// client is refused.
 ///
 /// A login waits for the server on one of this source's threads. If the server returns a hash, the
 /// login moves on to the threads of [Passwords], so that hashing does not occupy a connection.
 ///
-/// Owner: any thread. Limits: [#WAITING_MAX] logins, divided fairly between addresses, and
-/// [#THREADS] threads with one connection each. The probe has one more.
+/// Owner: any thread. Limits: [#WAITING_MAX] logins, divided fairly between client addresses, and
+/// [#THREADS] threads with one connection each. The probe has an additional thread and connection.
 public final class DirectorySource implements AuthenticationSource, AutoCloseable {
   private static final int WAITING_MAX = 1_000;
   private static final int THREADS = 8;
@@ -67,7 +68,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
   private final AtomicBoolean isInDoubt = new AtomicBoolean(true);
   private volatile @Nullable String problem;
 
-  /// The hash that was checked last. Other refusals check it too, so that they take equally long.
+  /// The most recently checked hash. Refusals that have no hash of their own check the password
+  /// against this one, so that all refusals take equally long.
   private volatile Finding.@Nullable Stored decoy;
 
   private DirectorySource(Directory directory, Passwords passwords, int wrongPasswordsMax) {
@@ -79,9 +81,9 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
     prober = Threads.light().name("relais-directory-probe").unstarted(this::probe);
   }
 
-  /// Does not wait for the server.
+  /// Creates and starts the source, without waiting for the server.
   ///
-  /// @param wrongPasswordsMax see [PasswordAttemptLimiter]; 0: unlimited
+  /// @param wrongPasswordsMax see [PasswordAttemptLimiter], or 0 for no limit
   public static DirectorySource start(
       Directory directory, Passwords passwords, int wrongPasswordsMax) {
     var source = new DirectorySource(directory, passwords, wrongPasswordsMax);
@@ -89,8 +91,9 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
     return source;
   }
 
-  /// Tries the server at the start, after a login has failed, and while it fails. Only the probe
-  /// decides about the alarm, because a client can make its own login fail.
+  /// Probes the server at startup, after a login could not be checked, and for as long as the
+  /// server fails. Only the probe raises or clears the alarm, because a client can make its own
+  /// login fail.
   private void probe() {
     try {
       while (true) {
@@ -141,7 +144,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       reply.accept(Answer.NO_ROOM);
       return;
     }
-    login.await(); // first, so that the next step never runs on the loop
+    login.await(); // must come first, so that the next step never runs on the loop
     if (!workers.execute(login.address, login::ask)) {
       waiting.giveBack(login.address, 1);
       login.next.complete(() -> reply.accept(STOPPING));
@@ -152,7 +155,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
     return !username.isEmpty() && username.length() <= NAME_LENGTH_MAX;
   }
 
-  /// An unknown user must look like a wrong password. So it takes as long, and counts as a guess.
+  /// Makes an unknown user indistinguishable from a wrong password: the refusal takes just as long,
+  /// and counts as a guess.
   @Override
   public void onRefusedByOthers(
       Client client,
@@ -185,7 +189,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
     return reason;
   }
 
-  /// @param format has places for the name of the source and for `reason`
+  /// @param format a log format with placeholders for the name of the source and for the reason
   private void warn(String format, String reason) {
     if (warnings.tryStart()) {
       LOG.warn(format, name(), reason);
@@ -199,9 +203,9 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
     links.close();
   }
 
-  /// One attempt to log in.
+  /// One login attempt.
   ///
-  /// Owner: one thread after the other. Only the timeout runs in parallel: it completes `next`, and
+  /// Owner: one thread at a time. Only the timeout runs concurrently: it completes `next`, and
   /// touches nothing else.
   private final class Login {
     private final String address;
@@ -210,7 +214,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
     private final String password;
     private final Reply reply;
 
-    /// What happens after the server has answered. It does not happen if the timeout comes first.
+    /// The step to run after the server has responded. It does not run if the timeout expires
+    /// first.
     private final CompletableFuture<Runnable> next = new CompletableFuture<>();
 
     private long who;
@@ -225,7 +230,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       this.reply = reply;
     }
 
-    /// Empty if the password cannot be right. Some servers cut a password off at a zero byte.
+    /// Returns the password as a string, or an empty string if it cannot be valid. A zero byte
+    /// makes it invalid, because some servers truncate a password there.
     private static String usable(byte[] password) {
       String text = new String(password, UTF_8);
       boolean isUsable =
@@ -250,7 +256,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
                   });
     }
 
-    /// Runs on a thread that may wait for the server.
+    /// Queries the server. Runs on a thread that may block.
     void ask() {
       boolean isAnswered = false;
       try {
@@ -275,7 +281,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       Finding found =
           links.ask(link -> link.ask(username, clientId, password), () -> !next.isDone());
       if (found instanceof Finding.Wrong) {
-        endGuess(true); // now, because a client that leaves early must not get a free guess
+        // count it now, so that a client cannot get a free guess by disconnecting early
+        endGuess(true);
       }
       return switch (found) {
         case Finding.Unknown unused -> () -> answer(Answer.ABSTAIN);
@@ -288,7 +295,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       };
     }
 
-    /// A password that was wrong before is checked again, because it may have become right.
+    /// Registers a password attempt with the limiter. A password that was wrong before is checked
+    /// again, because it may have become valid.
     ///
     /// @return false if there were too many wrong passwords
     boolean beginGuess() {
@@ -304,7 +312,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       return verdict != PasswordAttemptLimiter.Verdict.TOO_MANY;
     }
 
-    /// A server may take all spellings for the same user, so they share one limit.
+    /// Normalizes a user name. A server may treat all spellings of a name as the same user, so they
+    /// share one limit.
     private static String withoutSpelling(String name) {
       String lower = Normalizer.normalize(name, Normalizer.Form.NFKD).toLowerCase(Locale.ROOT);
       return IGNORED.matcher(lower).replaceAll("");
@@ -316,7 +325,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       }
     }
 
-    /// Without its groups, a client would escape the rules that deny them something.
+    /// Accepts the login, or refuses it if the group list is unusable. Without its groups, a client
+    /// would escape the deny rules for those groups.
     private Answer accepted(List<String> groups) {
       try {
         return new Answer.Accept(username, Grant.NONE.withGroups(groups));
@@ -345,8 +355,9 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       }
     }
 
-    /// A remembered password waits for its turn like any other. If it were answered sooner, a
-    /// guesser could leave when no answer comes, before the guess counts.
+    /// Checks the password against the stored hash. A cached password waits in the hashing queue
+    /// like any other. If it got a faster response, an attacker could disconnect whenever no quick
+    /// response comes, before the guess is counted.
     private boolean isRight(Finding.Stored stored) {
       String saltAndHash = stored.salt().length() + ":" + stored.salt() + stored.hash();
       if (remembered.has(username, saltAndHash, password)) {
@@ -359,7 +370,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       return isRight;
     }
 
-    /// Always hashes, because a quick refusal would show that the user does not exist.
+    /// Checks the decoy hash, and then returns the refusal. A quick refusal would reveal that the
+    /// user does not exist.
     Answer afterDecoy(Answer refusal) {
       Finding.Stored other = decoy;
       if (other != null) {

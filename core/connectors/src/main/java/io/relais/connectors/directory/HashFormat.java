@@ -16,20 +16,22 @@ import javax.crypto.spec.PBEKeySpec;
 
 /// How the passwords in a directory are hashed.
 ///
-/// Owner: immutable. Limits: those of [Passwords], [#ITERATIONS_MAX] and [#BCRYPT_COST_MAX].
+/// Owner: immutable. Limits: the limits of [Passwords], plus [#ITERATIONS_MAX] and
+/// [#BCRYPT_COST_MAX].
 ///
-/// @param iterations for PBKDF2, if the hash does not contain them
+/// @param iterations the PBKDF2 iteration count, for hashes that do not contain one
 public record HashFormat(Algorithm algorithm, SaltPosition saltPosition, int iterations) {
   public static final int ITERATIONS_MAX = 1_000_000;
 
-  /// With more, a check would take seconds.
+  /// With a higher cost, a check would take seconds.
   private static final int BCRYPT_COST_MAX = 14;
 
   private static final int KEY_BYTES_MIN = 16;
   private static final int KEY_BYTES_MAX = 128;
   private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(\\d\\d)\\$[./A-Za-z0-9]{53}");
 
-  /// The two formats of mosquitto-go-auth: digest, iterations, salt and key.
+  /// Matches the two PBKDF2 formats of mosquitto-go-auth. The groups are digest, iterations, salt
+  /// and key.
   private static final Pattern PBKDF2 =
       Pattern.compile(
           "(?:PBKDF2\\$|\\$pbkdf2-)(sha256|sha512)\\$(?:l=\\d+,)?(?:i=)?(\\d{1,9})(?:,l=\\d+)?\\$([^$]+)\\$([^$]+)");
@@ -49,10 +51,10 @@ public record HashFormat(Algorithm algorithm, SaltPosition saltPosition, int ite
     SUFFIX
   }
 
-  /// Call it on a thread of `passwords`.
+  /// Checks a password against a hash. Must be called on a thread of `passwords`.
   ///
-  /// @throws IllegalArgumentException if the hash cannot be read. The message continues "the
-  ///   password hash", and does not quote it
+  /// @throws IllegalArgumentException if the hash cannot be parsed. The message is worded to follow
+  ///   "the password hash", and does not quote the hash
   boolean matches(String given, String hash, String salt, Passwords passwords) {
     String salted = saltPosition == SaltPosition.PREFIX ? salt + given : given + salt;
     return switch (algorithm) {
@@ -72,7 +74,8 @@ public record HashFormat(Algorithm algorithm, SaltPosition saltPosition, int ite
     if (bcrypt.matches()) {
       int cost = Integer.parseInt(bcrypt.group(1));
       require(cost >= 4 && cost <= BCRYPT_COST_MAX, "needs a cost from 4 to " + BCRYPT_COST_MAX);
-      // The variants agree for UTF-8, but the library gets $2a$ wrong outside of ASCII.
+      // The bcrypt variants agree for UTF-8, but the library gets $2a$ wrong for non-ASCII
+      // passwords.
       String normalized = "$2b" + hash.substring(3);
       return BcryptFunction.getInstanceFromHash(normalized).check(given, normalized);
     }
@@ -82,7 +85,7 @@ public record HashFormat(Algorithm algorithm, SaltPosition saltPosition, int ite
       int rounds = Integer.parseInt(pbkdf2.group(2));
       String salt = pbkdf2.group(3);
       byte[] key = base64(pbkdf2.group(4));
-      // The hash does not say whether its salt is meant as Base64 or as text.
+      // The hash does not say whether its salt is Base64 or plain text, so try both.
       String bare = salt.replaceFirst("={1,2}$", "");
       boolean canBeBase64 = bare.matches("[A-Za-z0-9+/]+") && bare.length() % 4 != 1;
       return (canBeBase64 && matchesKey(digest, given, base64(bare), rounds, key))
@@ -127,7 +130,7 @@ public record HashFormat(Algorithm algorithm, SaltPosition saltPosition, int ite
   private static byte[] hex(String text) {
     try {
       return HexFormat.of().parseHex(text);
-    } catch (IllegalArgumentException e) { // its message quotes the hash
+    } catch (IllegalArgumentException e) { // the exception's message would quote the hash
       throw new IllegalArgumentException("is not hexadecimal; check hash.algorithm");
     }
   }

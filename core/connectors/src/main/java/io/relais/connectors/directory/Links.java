@@ -10,18 +10,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the connections to a directory open between logins.
+/// A connection pool that keeps the connections to a directory open between logins.
 ///
-/// Owner: any thread. Limits: as many connections as threads that ask at the same time.
+/// Owner: any thread. Limits: as many connections as there are threads querying at the same time.
 public final class Links<L> implements AutoCloseable {
-  /// Opens a connection, or uses one.
+  /// A function that opens a connection, or uses one.
   public interface Step<A, R> {
     R apply(A given) throws IOException;
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Links.class);
 
-  /// Firewalls forget quiet connections without telling either side.
+  /// The maximum idle time of a connection. Firewalls drop idle connections without notifying
+  /// either side.
   private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
   private record Idle<L>(L link, long sinceNanos) {}
@@ -38,9 +39,10 @@ public final class Links<L> implements AutoCloseable {
     this.close = close;
   }
 
-  /// If an old connection fails, this tries a new one, because the server may have restarted.
+  /// Runs a query on a pooled connection. If that connection fails, retries on a new one, because
+  /// the server may have restarted.
   ///
-  /// @param hasTime whether the login still waits
+  /// @param hasTime whether the login is still waiting, so that a retry is worthwhile
   public <T> T ask(Step<L, T> query, BooleanSupplier hasTime) throws IOException {
     L old = take();
     if (old != null) {
@@ -82,9 +84,9 @@ public final class Links<L> implements AutoCloseable {
     return found;
   }
 
-  /// Checks the server with a connection of its own. If that takes about as long as a login may,
-  /// new connections begin with the next address. Otherwise, a silent server would hold them all
-  /// up.
+  /// Checks the server on a separate connection. If that takes nearly the whole login timeout, new
+  /// connections start with the next address. Otherwise, one silent server would hold up all
+  /// logins.
   void probe(Step<L, ?> query) throws IOException {
     Remote tried = remote;
     long beganNanos = System.nanoTime();

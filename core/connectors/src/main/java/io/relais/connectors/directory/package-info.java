@@ -1,4 +1,4 @@
-/// Users that another server knows: an SQL database, Redis or LDAP.
+/// Authenticates users that are stored on another server: an SQL database, Redis or LDAP.
 @NullMarked
 package io.relais.connectors.directory;
 

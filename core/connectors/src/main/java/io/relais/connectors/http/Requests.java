@@ -43,18 +43,19 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.MissingNode;
 
-/// An [HttpSender] on the client of the JDK.
+/// An [HttpSender] that uses the JDK's HTTP client.
 ///
 /// Owner: the thread of its sink or webhook.
 public final class Requests implements HttpSender {
 
   private static final int ANSWER_BYTES_MAX = 2 << 20;
 
-  /// Web application firewalls answer 403 or 406 to content that they dislike.
+  /// The status codes that mean that the content was refused. Web application firewalls respond
+  /// with 403 or 406 to content that they block.
   private static final Set<Integer> REFUSALS = Set.of(400, 403, 406, 409, 413, 415, 422, 451);
 
-  /// @param json missing if the body is something else, or too long
-  /// @param pause that it asks for
+  /// @param json the parsed body, or a missing node if the body is not JSON or is too long
+  /// @param pause the delay that the server requests before a retry
   public record Answer(int status, String body, JsonNode json, Duration pause) implements Response {
     static Answer of(int status, HttpHeaders headers, String body) {
       return new Answer(status, body, parse(body), WebService.retryAfter(headers));
@@ -110,14 +111,14 @@ public final class Requests implements HttpSender {
 
   private final Endpoint endpoint;
   private final ClientTls tls;
-  private final List<String> secrets = new ArrayList<>(); // of the last request
+  private final List<String> secrets = new ArrayList<>(); // the secrets in the last request
   private @Nullable HttpClient client;
 
   public Requests(Endpoint endpoint) {
     this(endpoint, new ClientTls(endpoint.ca(), null, null));
   }
 
-  /// @param tls in place of the authorities of the endpoint
+  /// @param tls the TLS settings to use instead of the endpoint's CA certificates
   public Requests(Endpoint endpoint, ClientTls tls) {
     this.tls = tls;
     this.endpoint = endpoint;
@@ -140,14 +141,14 @@ public final class Requests implements HttpSender {
     try {
       HttpResponse<byte[]> response =
           pending.get(endpoint.timeout().toMillis(), TimeUnit.MILLISECONDS);
-      // The answer of a proxy to CONNECT has no body.
+      // A proxy's response to CONNECT has no body.
       byte[] responseBody = Objects.requireNonNullElse(response.body(), new byte[0]);
       return Answer.of(response.statusCode(), response.headers(), new String(responseBody, UTF_8));
     } catch (TimeoutException e) {
       throw new IOException(
           "%s did not respond within %d ms".formatted(endpoint, endpoint.timeout().toMillis()), e);
     } catch (ExecutionException e) {
-      close(); // so that the next attempt reads the authorities again
+      close(); // so that the next attempt reloads the CA certificates
       throw new IOException("Cannot reach %s: %s".formatted(endpoint, quote(reason(e))), e);
     } finally {
       pending.cancel(true);
@@ -208,7 +209,8 @@ public final class Requests implements HttpSender {
     }
   }
 
-  /// The JDK's client gives no message for the most common failures.
+  /// Returns a readable reason for a failure. The JDK's client provides no message for the most
+  /// common failures.
   private static String reason(ExecutionException failure) {
     for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
       if (cause instanceof UnresolvedAddressException) {
@@ -262,7 +264,7 @@ public final class Requests implements HttpSender {
     }
   }
 
-  /// Reads a body up to the limit, then hangs up.
+  /// Reads a body up to the size limit, and then aborts the transfer.
   private static final class Beginning implements HttpResponse.BodySubscriber<byte[]> {
     private final CompletableFuture<byte[]> body = new CompletableFuture<>();
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -1,6 +1,6 @@
 package io.relais.connectors.kafka;
 
-/// Holds the type that the key `sasl` has for programs.
+/// Holds the enum that programs use for the `sasl` setting.
 public final class Kafka {
   public enum Sasl {
     PLAIN,

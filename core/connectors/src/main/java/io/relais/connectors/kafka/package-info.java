@@ -1,4 +1,5 @@
-/// A name that release ee8dce79 handed out. The plugin is `io.relais.plugins.kafka`.
+/// Keeps a type name that release ee8dce79 made public. The Kafka plugin itself is in
+/// `io.relais.plugins.kafka`.
 @NullMarked
 package io.relais.connectors.kafka;
 

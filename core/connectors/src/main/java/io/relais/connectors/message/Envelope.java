@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A [SinkRecord], and the headers that sinks and sources agree on.
+/// An implementation of [SinkRecord], with the names of the headers that sinks and sources share.
 public record Envelope(
     String rule,
     Batch.Entry origin,
@@ -22,13 +22,13 @@ public record Envelope(
   public static final String ID = "relais-id";
   public static final String TOPIC = "mqtt-topic";
 
-  /// The IDs that the message had before sources published it again, the newest first.
+  /// The header with the IDs that the message had before sources republished it, newest first.
   static final String VIA = "relais-via";
 
-  /// A source turns this header into the property of MQTT 5.
+  /// A source converts this header into the MQTT 5 Response Topic property.
   public static final String RESPONSE_TOPIC = "mqtt-response-topic";
 
-  /// The same, in Base64.
+  /// A source decodes this header from Base64 into the MQTT 5 Correlation Data property.
   public static final String CORRELATION_DATA = "mqtt-correlation-data";
 
   public static final List<String> NAMES = Template.RECORD_NAMES;
@@ -47,7 +47,7 @@ public record Envelope(
     return origin.arrivalMillis();
   }
 
-  /// How the IDs of one stream begin.
+  /// Returns the prefix that all record IDs of one stream share.
   static String idPrefix(long stream) {
     return Long.toHexString(stream) + "-";
   }

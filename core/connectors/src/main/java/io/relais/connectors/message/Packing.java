@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Makes the records of each [io.relais.spi.toolkit.RecordFormat].
+/// Creates the records for each [io.relais.spi.toolkit.RecordFormat].
 public enum Packing {
   MESSAGE,
   POINT,
@@ -62,7 +62,8 @@ public enum Packing {
     return all;
   }
 
-  /// A publisher cannot set the headers that consumers trust.
+  /// Builds the headers of a record. User properties with reserved names are omitted, so that a
+  /// publisher cannot forge the headers that consumers trust.
   private List<UserProperty> headers(String id, Batch.Entry origin, Message message) {
     List<UserProperty> all = new ArrayList<>();
     all.add(new UserProperty(Envelope.ID, id));

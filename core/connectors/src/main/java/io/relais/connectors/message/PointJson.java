@@ -7,7 +7,7 @@ import java.util.List;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
 
-/// A point as JSON, in the same form for every sink.
+/// Formats points as JSON, in the same form for every sink.
 public final class PointJson {
   private PointJson() {}
 
@@ -24,7 +24,7 @@ public final class PointJson {
     return text.toString();
   }
 
-  /// Writes the properties of a JSON object.
+  /// Writes a point as properties of the current JSON object.
   static void write(Point point, JsonGenerator json) {
     json.writeStringProperty("time", Instant.EPOCH.plusNanos(point.timeNanos()).toString());
     json.writeObjectPropertyStart("tags");

@@ -23,22 +23,23 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Publishes what a source has read.
+/// Publishes the records that a source has read.
 ///
-/// @param topic can use `{key}` and the names of headers
+/// @param topic the topic template, which can use `{key}` and the names of headers
 public record SourcePublisher(Template topic, int qos, boolean retain) {
   static final String PUBLISHER_PREFIX = "$source/";
 
-  /// The headers that show which rules a record has passed.
+  /// The headers that show which rules a record has passed through.
   static final List<String> TRAIL = List.of(Envelope.ID, Envelope.VIA);
 
   private static final int HEADER_CHARS_MAX = 16 << 10;
   private static final long RETRY_MILLIS = 1_000;
 
-  /// Returns when each message is where its QoS requires. Only then may the source acknowledge
-  /// them. While the store has no room, this waits.
+  /// Publishes the records, and returns when each message has been stored or delivered as its QoS
+  /// requires. Only then may the source acknowledge the records. Blocks while the store has no
+  /// room.
   ///
-  /// @return the positions of those that Relais will never accept
+  /// @return the indexes of the records that Relais will never accept
   public BitSet publish(List<SourceRecord> arrivals, ConnectorThread thread)
       throws IOException, InterruptedException {
     var rejected = new BitSet();
@@ -133,7 +134,9 @@ public record SourcePublisher(Template topic, int qos, boolean retain) {
     }
   }
 
-  /// @return those that the store has refused
+  /// Tries once to publish the messages.
+  ///
+  /// @return the messages that the store has refused
   private static List<Message> attempt(List<Message> messages, ConnectorThread thread)
       throws InterruptedException {
     var results =

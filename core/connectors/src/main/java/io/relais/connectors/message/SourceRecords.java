@@ -9,11 +9,11 @@ import java.util.Arrays;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the bytes of other servers into a [SourceRecord].
+/// Helpers for converting the bytes from other servers into a [SourceRecord].
 public final class SourceRecords {
   private SourceRecords() {}
 
-  /// @return null if the bytes are not UTF-8
+  /// @return the decoded string, or null if the bytes are null or not valid UTF-8
   public static @Nullable String text(byte @Nullable [] bytes) {
     try {
       return bytes == null ? null : UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
@@ -22,12 +22,13 @@ public final class SourceRecords {
     }
   }
 
-  /// Of a payload that is too large, this keeps just enough to reject it.
+  /// Truncates an oversized payload to one byte more than the limit, which is just enough for it to
+  /// be rejected.
   public static byte[] cut(byte[] payload, int bytesMax) {
     return payload.length > bytesMax ? Arrays.copyOf(payload, bytesMax + 1) : payload;
   }
 
-  /// About what a record needs in memory.
+  /// Returns the approximate size of a record in memory.
   public static long bytes(SourceRecord record) {
     long bytes =
         (long) record.payload().length + (record.key() == null ? 0 : record.key().length());

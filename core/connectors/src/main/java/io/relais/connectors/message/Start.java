@@ -1,6 +1,6 @@
 package io.relais.connectors.message;
 
-/// Where a new consumer group begins.
+/// Where a new consumer group starts reading.
 public enum Start {
   EARLIEST,
   LATEST

@@ -11,10 +11,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Caches the responses of one source. Clients with the same question wait for one response.
+/// Caches the responses of one permission source. Clients with the same query share one request.
 ///
-/// Owner: any thread. Limits: the bytes of responses, beyond which the oldest are evicted; the rate
-/// of [#refresh]; and [#CLEARED_USERS_MAX], beyond which the whole cache is cleared.
+/// Owner: any thread. Limits: the total size of the responses, beyond which the oldest are evicted;
+/// the rate of [#refresh]; and [#CLEARED_USERS_MAX], beyond which the whole cache is cleared.
 public final class CachedPermissions {
   static final int CLEARED_USERS_MAX = 10_000;
   static final int REPEATED_REFRESHES_PER_SECOND = 10;
@@ -26,10 +26,10 @@ public final class CachedPermissions {
 
   private static final class Cached {
     final CompletableFuture<Permissions> answer = new CompletableFuture<>();
-    final long generation; // when the request was made
-    final boolean isRefreshed; // whether it has replaced an entry that had not expired
-    volatile long answeredNanos; // set before the answer
-    volatile long untilNanos; // set before the answer
+    final long generation; // the generation when the request was made
+    final boolean isRefreshed; // whether this entry replaced one that had not expired
+    volatile long answeredNanos; // set before the future completes
+    volatile long untilNanos; // set before the future completes
     volatile @Nullable CompletableFuture<Boolean> refresh;
     long bytes;
 
@@ -43,18 +43,21 @@ public final class CachedPermissions {
   private final List<String> dependsOn;
   private final Limits limits;
   private final Clock clock;
-  private final TokenBucket repeatedRefreshes; // under its own lock
+  private final TokenBucket repeatedRefreshes; // guarded by its own lock
   private final Map<List<String>, Cached> entries = new ConcurrentHashMap<>();
-  private final LinkedHashMap<List<String>, Cached> byAge = new LinkedHashMap<>(); // under the lock
-  private long bytes; // under the lock
+  // guarded by this
+  private final LinkedHashMap<List<String>, Cached> byAge = new LinkedHashMap<>();
+  private long bytes; // guarded by this
 
-  // Each clear begins a new generation. A cache key need not contain the user name, so the entries
-  // of a user cannot be listed. Instead, the user ignores all entries of earlier generations.
+  // Each clear starts a new generation. A cache key need not contain the user name, so the entries
+  // of a user cannot be listed. Instead, lookups for a cleared user ignore all entries of earlier
+  // generations.
   private volatile long generation;
   private volatile long clearedGeneration;
   private final Map<String, Long> clearedUsers = new ConcurrentHashMap<>();
 
-  /// @param threads runs a task for a tenant or an address, or returns false
+  /// @param threads schedules a task on behalf of a tenant or an address, and returns false if it
+  ///   cannot
   public CachedPermissions(
       String name,
       PermissionSource source,
@@ -68,7 +71,7 @@ public final class CachedPermissions {
     this.repeatedRefreshes = TokenBucket.perSecond(clock, REPEATED_REFRESHES_PER_SECOND);
   }
 
-  /// Returns the cached response, or requests it. Does not wait.
+  /// Returns the cached response, or requests it. Does not block.
   CompletableFuture<Permissions> ask(TopicQuestion query, boolean isBackground) {
     List<String> key = key(query);
     Cached known = validEntry(key, query);
@@ -85,19 +88,20 @@ public final class CachedPermissions {
     return fresh.answer;
   }
 
-  /// @return null if the response is neither cached nor requested
+  /// @return the response, or null if it is neither cached nor already requested
   @Nullable CompletableFuture<Permissions> peek(TopicQuestion query) {
     Cached known = validEntry(key(query), query);
     return known == null ? null : known.answer;
   }
 
-  /// Requests a cached response again, because it would deny something. The old response stays in
-  /// use meanwhile, and until it expires if the request fails.
+  /// Requests a cached response again, because it would deny an operation. The old response stays
+  /// in use in the meantime, and until it expires if the request fails.
   ///
-  /// The first refresh of an entry is always allowed. Further ones are limited, so that clients
-  /// which keep being denied cannot flood the source.
+  /// The first refresh of an entry is always allowed. Further refreshes are rate-limited, so that
+  /// clients that keep being denied cannot flood the source.
   ///
-  /// @return completes when the request has ended; null if no refresh is allowed now
+  /// @return a future that completes when the request has finished, or null if no refresh is
+  ///   allowed now
   @Nullable CompletableFuture<?> refresh(TopicQuestion query) {
     List<String> key = key(query);
     Cached old = validEntry(key, query);
@@ -172,7 +176,7 @@ public final class CachedPermissions {
     entry.answeredNanos = now;
     entry.untilNanos = now + time.toNanos();
     if (entries.get(key) != entry) {
-      return; // it was requested before a clear
+      return; // the entry was requested before a clear
     }
     entry.bytes = bytes(key) + responseBytes;
     Cached before = byAge.putLast(key, entry);
@@ -193,7 +197,8 @@ public final class CachedPermissions {
     bytes = 0;
   }
 
-  /// No response that was requested before this call is used for this user again.
+  /// Invalidates the cache for one user. No response that was requested before this call is used
+  /// for that user again.
   public synchronized void clear(String username) {
     clearedUsers.put(username, nextGeneration());
     if (clearedUsers.size() > CLEARED_USERS_MAX) {
@@ -225,7 +230,7 @@ public final class CachedPermissions {
     return requests.failures();
   }
 
-  /// Why the source has failed within the last minute, or null.
+  /// Returns the reason if the source has failed within the last minute, otherwise null.
   public @Nullable String problem() {
     return requests.problem();
   }

@@ -13,20 +13,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Queues the requests to one source, sends them on other threads, and counts their failures.
+/// Queues the requests to one permission source, sends them on other threads, and counts their
+/// failures.
 ///
 /// A long queue does not mean that the source is down. So a queued request times out only if the
-/// source has answered no request at all during its timeout.
+/// source has not responded to any request for the whole timeout.
 ///
-/// Owner: any thread. Limits: requests that clients wait for have [#WAITING_BYTES_MAX] in total,
-/// and fail after [#WAIT_MAX] in the queue. The broker limits the number of background requests.
+/// Owner: any thread. Limits: requests that clients are waiting for may occupy [#WAITING_BYTES_MAX]
+/// in total, and fail after [#WAIT_MAX] in the queue. The broker limits the number of background
+/// requests.
 final class PermissionRequests {
   static final long WAITING_BYTES_MAX = 32 << 20;
   static final Duration WAIT_MAX = Duration.ofMinutes(1);
   private static final Logger LOG = LoggerFactory.getLogger(PermissionRequests.class);
   private static final Duration PROBLEM_SHOWN = Duration.ofMinutes(1);
 
-  /// All background requests take one turn together. No address or mount point has this name.
+  /// The scheduling key that all background requests share. No address or mount point has this
+  /// name.
   private static final String BACKGROUND = "$background";
 
   private record Failure(String reason, long atNanos) {}
@@ -43,7 +46,8 @@ final class PermissionRequests {
   private volatile long lastResponseNanos;
   private volatile @Nullable Failure lastFailure;
 
-  /// @param threads runs a task in the turn of a tenant or an address, or returns false
+  /// @param threads schedules a task fairly on behalf of a tenant or an address, and returns false
+  ///   if it cannot
   PermissionRequests(
       String name,
       PermissionSource source,
@@ -59,7 +63,7 @@ final class PermissionRequests {
     this.lastResponseNanos = clock.nanos();
   }
 
-  /// Does not wait.
+  /// Queues a request. Does not block.
   ///
   /// @param bytes the memory that the request occupies while it is queued
   CompletableFuture<Permissions> submit(TopicQuestion query, long bytes, boolean isBackground) {
@@ -88,7 +92,8 @@ final class PermissionRequests {
     return response;
   }
 
-  /// Tenants take turns, and so do the addresses of other clients.
+  /// Returns the key for fair scheduling: the client's tenant if it has one, otherwise its network
+  /// address.
   private static String party(TopicQuestion query) {
     return query.client().mount() == null ? query.client().network() : query.value("mountpoint");
   }
@@ -138,7 +143,7 @@ final class PermissionRequests {
     return failures.get();
   }
 
-  /// Why a request has failed within the last minute, or null.
+  /// Returns the reason if a request has failed within the last minute, otherwise null.
   @Nullable String problem() {
     Failure failure = lastFailure;
     return failure != null && clock.nanos() - failure.atNanos < PROBLEM_SHOWN.toNanos()

@@ -14,11 +14,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// A rule from a database, as EMQX and mosquitto-go-auth write it.
+/// An access rule from a database, in the format of EMQX and mosquitto-go-auth.
 ///
-/// A row with a [#problem] does not lock its user out of other topics. An allow row then allows
-/// nothing. Any other row denies whatever its valid columns match, and so does an allow row with an
-/// expression that RE2/J cannot compile in limited time and memory.
+/// A row with a [#problem] does not lock its user out of other topics. An invalid allow row allows
+/// nothing. Any other invalid row denies whatever its valid columns match. So does an allow row
+/// with a regular expression that RE2/J cannot compile within the time and memory limits.
 ///
 /// Owner: immutable.
 public final class PermissionRow {
@@ -45,11 +45,12 @@ public final class PermissionRow {
   private @Nullable String problem;
   private long bytes = 250;
 
-  /// As in release 1.1.0.
+  /// The constructor of release 1.1.0, kept for compatibility.
   ///
-  /// @param qos like `1` or `0,1`; null: all
-  /// @param retain null: both
-  /// @throws IllegalArgumentException if the row has a problem
+  /// @param qos the QoS levels that the row applies to, such as `1` or `0,1`, or null for all
+  ///   levels
+  /// @param retain the retain flag that the row applies to, or null for both values
+  /// @throws IllegalArgumentException if the row is invalid
   public PermissionRow(
       @Nullable String permission,
       @Nullable String action,
@@ -68,7 +69,7 @@ public final class PermissionRow {
     }
   }
 
-  /// @param columns values by the names in [#COLUMNS]; an empty value is like a missing one
+  /// @param columns the values, keyed by the names in [#COLUMNS]. An empty value counts as missing
   public PermissionRow(Map<String, String> columns, List<String> filters) {
     boolean hasRefusedRegex = noteRefusedRegex(columns);
     String permission = word(columns, "permission", "allow|deny", "allow or deny");
@@ -141,7 +142,8 @@ public final class PermissionRow {
         noteProblem("ipaddr", addresses, "an address, or a range like 10.0.0.0/8");
       }
     }
-    if (allows) { // zones and listeners have other names in EMQX, which must not lift a denial
+    // EMQX names zones and listeners differently, and a mismatch must not disable a deny row
+    if (allows) {
       for (String name : List.of("zone", "listener")) {
         String expected = columns.getOrDefault(name, "");
         if (!expected.isEmpty()) {
@@ -152,7 +154,8 @@ public final class PermissionRow {
     }
   }
 
-  /// RE2 needs linear time, whatever name a client chooses.
+  /// Adds the condition for a regular expression column. RE2 matches in linear time, whatever name
+  /// a client chooses.
   private void readRegex(
       Map<String, String> columns, String name, Function<TopicQuestion, @Nullable String> subject) {
     String regex = columns.getOrDefault(name, "");
@@ -172,7 +175,7 @@ public final class PermissionRow {
     }
   }
 
-  /// @return the value in lower case; empty if it is invalid
+  /// @return the column's value in lower case, or an empty string if it is invalid
   private String word(Map<String, String> columns, String name, String pattern, String expected) {
     String value = columns.getOrDefault(name, "").strip().toLowerCase(Locale.ROOT);
     if (value.matches(pattern)) {
@@ -188,7 +191,7 @@ public final class PermissionRow {
     }
   }
 
-  /// What is wrong with the row, or null.
+  /// Returns what is wrong with the row, or null if it is valid.
   @Nullable String problem() {
     return problem;
   }

@@ -6,20 +6,21 @@ import java.util.List;
 
 /// A service that knows which topics clients may use.
 ///
-/// Owner: several threads that may wait.
+/// Owner: several threads, which may block.
 public interface PermissionSource extends AutoCloseable {
-  /// The keys of one type in `authorization.sources`.
+  /// The settings of one source type in `authorization.sources`.
   interface Settings {
-    /// Reads files, but does not connect.
+    /// Creates the source. Reads files, but does not connect.
     PermissionSource open() throws IOException;
 
     Duration timeout();
   }
 
-  /// The placeholders on which an answer depends. It is used again where they have the same values.
+  /// Returns the placeholders on which a response depends. A cached response is reused for all
+  /// queries in which they have the same values.
   List<String> dependsOn();
 
-  /// @throws IOException with a sentence for the operator
+  /// @throws IOException if the request fails. The message is meant for operators
   Permissions fetch(TopicQuestion query) throws IOException;
 
   @Override

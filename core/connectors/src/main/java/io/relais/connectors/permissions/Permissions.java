@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What a source has answered.
+/// The response of a permission source.
 ///
 /// Owner: immutable.
 public sealed interface Permissions {
@@ -19,15 +19,15 @@ public sealed interface Permissions {
 
   Decision decide(TopicQuestion query);
 
-  /// An estimate of its memory.
+  /// Returns the estimated size of this response in memory.
   long bytes();
 
-  /// What is wrong with its first invalid row.
+  /// Returns what is wrong with the first invalid row, if there is one.
   default Optional<String> problem() {
     return Optional.empty();
   }
 
-  /// The answer to a single question.
+  /// A decision for a single query.
   enum Decision implements Permissions {
     ALLOW,
     DENY,
@@ -45,7 +45,7 @@ public sealed interface Permissions {
     }
   }
 
-  /// The first row that applies decides.
+  /// A list of rules, in which the first row that applies decides.
   record Rows(List<PermissionRow> rows) implements Permissions {
     public Rows {
       requireFew(rows.size());
@@ -72,7 +72,8 @@ public sealed interface Permissions {
     }
   }
 
-  /// Allows what each of its parts allows: one for each of [TopicQuestion#accesses].
+  /// Allows a query only if all parts allow it. There is one part for each element of
+  /// [TopicQuestion#accesses].
   record Each(List<Rows> parts) implements Permissions {
     @Override
     public Decision decide(TopicQuestion query) {

@@ -21,7 +21,7 @@ final class RowTopic {
   private static final String MOUNT_POINT = "${mountpoint}";
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{\\.?([\\w.]+|\\$)}|%[uc]");
 
-  /// @param placeholder its name; null: this part is literal text
+  /// @param placeholder the name of the placeholder, or null if this part is literal text
   private record Part(String text, @Nullable String placeholder) {}
 
   private record Level(List<Part> parts, boolean isWildcard) {}
@@ -47,7 +47,8 @@ final class RowTopic {
     forAllClients = hasPlaceholders ? null : FilterPattern.of(filter);
   }
 
-  /// The filter that an invalid one probably means: `a/#` for `a/#/b`, and `a/+` for `a/b+`.
+  /// Returns the filter that an invalid filter probably means: `a/#` for `a/#/b`, and `a/+` for
+  /// `a/b+`.
   private static String widened(String invalid) {
     return invalid.isEmpty()
         ? "#"
@@ -86,12 +87,13 @@ final class RowTopic {
     return 100 + 4L * filter.length() + 50L * Topics.levels(filter) + 100L * levels.size();
   }
 
-  /// Messages are not checked one by one, so a row that denies a part of a filter denies all of it.
+  /// Whether this topic matches the query. Messages are not checked individually on delivery, so a
+  /// row that denies part of a subscription filter denies the whole filter.
   boolean matches(TopicQuestion query) {
     Client client = query.client();
     String unmountedTopic =
         client.mount() == null ? query.topic() : client.mount().unmounted(query.topic());
-    // EMQX writes rows without the mount point. One that denies must not lose its effect here.
+    // EMQX rows do not include the mount point. A deny row written that way must still take effect.
     return !isWithinMount && matches(query.topic(), client)
         || (isWithinMount || !allows) && matches(unmountedTopic, client);
   }
@@ -104,7 +106,8 @@ final class RowTopic {
     return pattern != null && (allows ? pattern.coversFilter(topic) : pattern.overlaps(topic));
   }
 
-  /// @return null if it allows nothing for this client
+  /// @return the pattern with the client's values filled in, or null if the row allows nothing for
+  ///   this client
   private @Nullable FilterPattern patternFor(Client client) {
     List<String> filled = new ArrayList<>();
     var wildcards = new BitSet();
@@ -115,7 +118,7 @@ final class RowTopic {
           return null;
         }
         wildcards.set(filled.size(), level.isWildcard);
-        filled.add(text); // with a slash in it, the level matches nothing
+        filled.add(text); // a level that contains a slash matches nothing
       } else {
         wildcards.set(filled.size(), level.isWildcard || text == null);
         filled.addAll(text == null ? List.of("+") : List.of(text.split("/", -1)));
@@ -124,12 +127,13 @@ final class RowTopic {
     return FilterPattern.ofLevels(filled, wildcards::get);
   }
 
-  /// A client that calls itself `$SYS` must not get the topics of the broker.
+  /// Whether a placeholder makes the filter start with `$`. A client that calls itself `$SYS` must
+  /// not gain access to the broker's topics.
   private static boolean beginsSystemTopic(Level first, String filled) {
     return filled.startsWith("$") && first.parts.getFirst().placeholder != null;
   }
 
-  /// @return null if a value is unknown
+  /// @return the level with its placeholders replaced, or null if a value is unknown
   private @Nullable String fill(Level level, Client client) {
     var text = new StringBuilder();
     for (Part part : level.parts) {

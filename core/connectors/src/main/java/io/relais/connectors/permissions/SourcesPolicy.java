@@ -13,13 +13,13 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/// Asks the sources in their order, until one allows or denies. If one fails, there is no decision:
-/// the next one might allow what it would have denied.
+/// Queries the sources in order, until one allows or denies. If a source fails, there is no
+/// decision, because the next source might allow what the failed one would have denied.
 ///
-/// A permission may be newer than the cache. So before a waiting client is denied, the cached
-/// responses that led to the denial are refreshed.
+/// A permission may have been granted after its response was cached. So before a waiting client is
+/// denied, the cached responses that led to the denial are refreshed.
 ///
-/// @param noMatch holds if all of them ignore a question
+/// @param noMatch the verdict that applies if no source allows or denies
 public record SourcesPolicy(List<CachedPermissions> sources, Policy.Verdict noMatch)
     implements Policy {
   @Override
@@ -46,9 +46,9 @@ public record SourcesPolicy(List<CachedPermissions> sources, Policy.Verdict noMa
         : lookup.ask(0);
   }
 
-  /// One question on its way through the sources.
+  /// The progress of one query through the sources.
   ///
-  /// Owner: one thread after the other.
+  /// Owner: one thread at a time.
   private final class Lookup {
     private final TopicQuestion question;
     private final Consumer<Verdict> later;

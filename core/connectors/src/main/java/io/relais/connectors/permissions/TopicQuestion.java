@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// May this client publish to a topic, or subscribe to a filter?
+/// An authorization query: whether a client may publish to a topic, or subscribe to a filter.
 public record TopicQuestion(
     Client client, boolean isPublish, String topic, int qos, boolean retain) {
   /// The basic placeholders that describe a client, as EMQX names them.
@@ -48,8 +48,8 @@ public record TopicQuestion(
 
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^}]*)}");
 
-  /// @return the placeholders in a text
-  /// @throws IllegalArgumentException if one is not among the known
+  /// @return the names of the placeholders in the template
+  /// @throws IllegalArgumentException if a placeholder is not in `known`
   public static List<String> namesIn(String template, List<String> known) {
     List<String> names =
         PLACEHOLDER.matcher(template).results().map(match -> match.group(1)).toList();
@@ -65,14 +65,14 @@ public record TopicQuestion(
     return fill(template, this::value);
   }
 
-  /// @param values gives the text for the name of a placeholder
+  /// @param values maps the name of a placeholder to its value
   public static String fill(String template, UnaryOperator<String> values) {
     return PLACEHOLDER
         .matcher(template)
         .replaceAll(match -> Matcher.quoteReplacement(values.apply(match.group(1))));
   }
 
-  /// Empty if the client has none.
+  /// Returns the value of a placeholder, or an empty string if the client has no such value.
   public String value(String name) {
     return switch (name) {
       case "username" -> requireNonNullElse(client.username(), "");
@@ -111,7 +111,8 @@ public record TopicQuestion(
     }
   }
 
-  /// Mosquitto asks about reading for each message. Relais asks once, for the whole filter.
+  /// Returns the `acc` values that this query requires. Mosquitto checks read access for each
+  /// message, whereas Relais checks it once for the whole filter.
   public List<Integer> accesses() {
     return isPublish ? List.of(WRITE) : List.of(SUBSCRIBE, READ);
   }

@@ -1,4 +1,4 @@
-/// Permissions for topics from a web service or a database.
+/// Fetches topic permissions from a web service or a database.
 @NullMarked
 package io.relais.connectors.permissions;
 

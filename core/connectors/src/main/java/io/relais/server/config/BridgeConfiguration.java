@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of an entry of `bridges`. The built-in bridge has all of them. With another one, a key
-/// that it lacks throws.
+/// The settings of an entry in `bridges`. The built-in bridge has all of these settings. For other
+/// bridge types, the accessor of a missing setting throws an exception.
 @NullMarked
 public interface BridgeConfiguration {
   Connector connector();

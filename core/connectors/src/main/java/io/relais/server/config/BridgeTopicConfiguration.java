@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// Topics that cross a bridge, like a line `topic` of Mosquitto.
+/// Topics that a bridge forwards, like a `topic` line in Mosquitto's configuration.
 @NullMarked
 public record BridgeTopicConfiguration(
     @Key(

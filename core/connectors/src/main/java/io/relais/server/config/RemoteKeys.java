@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/// The values of [io.relais.spi.toolkit.ConnectionKeys], for released programs.
+/// The values of [io.relais.spi.toolkit.ConnectionKeys], for programs written for earlier releases.
 @NullMarked
 public record RemoteKeys(
     String url,

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What the status and the headers of a response mean.
+/// Tests how the status and the headers of a response are interpreted.
 class RequestsTest {
   private static Bisector.Outcome outcome(int status, String retryAfter) throws IOException {
     Map<String, List<String>> headers =

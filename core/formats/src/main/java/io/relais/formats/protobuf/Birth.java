@@ -11,21 +11,22 @@ import org.jspecify.annotations.Nullable;
 
 /// The names and types that a Sparkplug birth gives to metrics. Immutable.
 ///
-/// Its summary is stored. That is a text with a line for each metric: the alias or `-`, the type,
-/// and the name.
+/// A birth is stored as its summary, which is a string with one line per metric: the alias or `-`,
+/// the type, and the name.
 public final class Birth {
   private static final int NAME_MAX = 250;
   private static final int SUMMARY_CHARS_MAX = 2_000_000;
   private static final int ARRAY_BYTES_MAX = 1_024;
 
-  /// The type of an array is that of its numbers plus this.
+  /// The type code of an array is the type code of its elements plus this offset.
   private static final int ARRAY = 21;
 
-  /// The size of a number, by its type.
+  /// The size of a number in bytes, indexed by type code.
   private static final int[] BYTES = {0, 1, 2, 4, 8, 1, 2, 4, 8, 4, 8};
 
-  /// @param name that of a template's member is like `motor.speed`
-  /// @param isKnown false: without its birth, the name or the sign is unknown
+  /// @param name the metric's name. A member of a template has a name like `motor.speed`
+  /// @param isKnown false if the name or the sign of the value cannot be determined without the
+  ///   birth
   public record Value(String name, long millis, @Nullable Object value, boolean isKnown) {}
 
   private final String summary;
@@ -36,7 +37,8 @@ public final class Birth {
     index = BirthIndex.of(summary);
   }
 
-  /// @return empty if the payload is not Sparkplug B. Whoever reads its values reports that
+  /// @return the summary, or an empty string if the payload is not Sparkplug B. The error is
+  ///   reported later, when the payload's values are read
   public static String summary(byte[] payload) {
     try {
       var lines = new StringBuilder();

@@ -8,13 +8,13 @@ import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the line of a metric in the summary of a [Birth]. It takes 16 bytes for a metric, so every
-/// birth can have one, for as long as somebody keeps its summary. Immutable.
+/// Finds the line of a metric in the summary of a [Birth]. The index takes only 16 bytes per
+/// metric, so every birth can have one for as long as its summary is referenced. Immutable.
 final class BirthIndex {
   private static final Map<String, BirthIndex> KNOWN =
       Collections.synchronizedMap(new WeakHashMap<>());
 
-  // Each element is a hash, and the position of a line. Both are sorted.
+  // Each element packs a hash and the position of a line. Both arrays are sorted.
   private final long[] byAlias;
   private final long[] byName;
 
@@ -44,7 +44,8 @@ final class BirthIndex {
     return find(summary, byName, name, Line::name);
   }
 
-  /// Of equal keys, the last one counts. Only a birth that is built for it has 64 with one hash.
+  /// Finds the line with the given key. If a key occurs more than once, the last line wins. The
+  /// search stops after 64 hash collisions, which only a deliberately crafted birth has.
   private static @Nullable Line find(
       String summary, long[] index, String key, Function<Line, String> keyOf) {
     int last = -2 - Arrays.binarySearch(index, (long) key.hashCode() << 32 | Integer.MAX_VALUE);

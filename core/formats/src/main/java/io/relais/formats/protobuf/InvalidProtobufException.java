@@ -1,7 +1,7 @@
 package io.relais.formats.protobuf;
 
-/// The message says what is wrong with some bytes. It has no stack trace, because a device can
-/// cause thousands of them a second.
+/// Thrown if bytes are not valid Protobuf. The exception has no stack trace, because a device can
+/// cause thousands of them per second.
 public final class InvalidProtobufException extends Exception {
   private static final long serialVersionUID = 1;
 

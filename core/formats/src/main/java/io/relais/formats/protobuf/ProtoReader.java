@@ -6,9 +6,11 @@ import java.math.BigInteger;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the fields of one Protobuf message. It allocates only for bytes that are there.
+/// Reads the fields of one Protobuf message. It allocates memory only for bytes that are actually
+/// present, whatever a length claims.
 ///
-/// Owner: the thread that reads. Limits: [#DEPTH_MAX], and [#FIELDS_MAX] with all inner messages.
+/// Owner: the thread that reads. Limits: [#DEPTH_MAX] levels, and [#FIELDS_MAX] fields including
+/// those of all nested messages.
 public final class ProtoReader {
   public static final int VARINT = 0;
   public static final int FIXED_64 = 1;
@@ -43,9 +45,9 @@ public final class ProtoReader {
     return at < end;
   }
 
-  /// Moves to the next field. Its value must be read or skipped.
+  /// Moves to the next field. The caller must then read or skip its value.
   ///
-  /// @return its number
+  /// @return the field number
   public int next() throws InvalidProtobufException {
     long tag = varint();
     if (tag < 8 || tag > 0xFFFF_FFFFL) {
@@ -68,7 +70,7 @@ public final class ProtoReader {
     return type;
   }
 
-  /// The bits of a number, without a sign if it has 32.
+  /// Reads the raw bits of a number. A 32-bit value is not sign-extended.
   public long number(int wireType) throws InvalidProtobufException {
     expect(wireType);
     if (wireType == VARINT) {
@@ -92,7 +94,7 @@ public final class ProtoReader {
     return new String(bytes, from, at - from, UTF_8);
   }
 
-  /// An inner message, or a packed list.
+  /// Returns a reader for a nested message or a packed list.
   public ProtoReader inner() throws InvalidProtobufException {
     if (depth == DEPTH_MAX) {
       throw invalid("there are more than " + DEPTH_MAX + " levels");
@@ -108,7 +110,7 @@ public final class ProtoReader {
     }
   }
 
-  /// The number that the sender meant: 21.3, not 21.299999237060547.
+  /// Converts a float to the decimal number that the sender meant: 21.3, not 21.299999237060547.
   public static double decimal(float number) {
     return Double.parseDouble(Float.toString(number));
   }
@@ -140,7 +142,9 @@ public final class ProtoReader {
     throw invalid("a number is too long");
   }
 
-  /// @return where the bytes begin
+  /// Consumes `count` bytes.
+  ///
+  /// @return the position of the first of them
   private int take(long count) throws InvalidProtobufException {
     if (count < 0 || count > end - at) {
       throw invalid("a value is cut off");

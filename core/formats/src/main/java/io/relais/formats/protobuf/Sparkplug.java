@@ -10,29 +10,30 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A payload of Sparkplug B as it was sent. A [Birth] gives its metrics their names and types.
+/// A Sparkplug B payload as it was sent. A [Birth] provides the names and types of its metrics.
 ///
-/// @param millis since 1970; 0: it has no time
-/// @param sequence -1: it has none
+/// @param millis the timestamp in milliseconds since 1970, or 0 if there is none
+/// @param sequence the sequence number, or -1 if there is none
 public record Sparkplug(long millis, long sequence, List<Metric> metrics) {
   public static final String NAMESPACE = "spBv1.0/";
 
-  /// Before the topic of a birth, this gives the topic of its retained copy.
+  /// The prefix that turns the topic of a birth into the topic of its retained copy.
   public static final String CERTIFICATES = "$sparkplug/certificates/";
 
-  /// The levels have a limit, so that the topic of the copy is valid too. The mount point of a
-  /// tenant can come first. It is recognized by its form, so that a stored message is read the same
-  /// way on every node, and by programs that do not know the tenants.
+  /// Matches a Sparkplug topic. The length of each level is limited, so that the topic of the
+  /// retained copy is valid too. The topic may start with the mount point of a tenant. The mount
+  /// point is recognized by its form, so that a stored message is read the same way on every node,
+  /// and by programs that do not know the tenants.
   private static final Pattern TOPIC =
       Pattern.compile(
           "((?:[^$\\n]{0,127}?/)??spBv1\\.0/LEVEL/[ND])(BIRTH|DATA|CMD|DEATH)((?:/LEVEL){1,2})"
               .replace("LEVEL", "[^/\\n]{1,1000}"));
 
-  /// @param name empty: it has only an alias
-  /// @param type 0: only the birth has it
-  /// @param value the bits of a whole number as a `Long`, a `Double`, `Boolean`, `String` or
-  ///   `byte[]`; null: it has none, or a data set
-  /// @param members of an instance of a template
+  /// @param name the name, or an empty string if the metric has only an alias
+  /// @param type the type code, or 0 if only the birth declares it
+  /// @param value a `Long` with the bits of an integer, or a `Double`, `Boolean`, `String` or
+  ///   `byte[]`. Null if the metric has no value or is a data set
+  /// @param members the member metrics, if this metric is an instance of a template
   public record Metric(
       String name,
       @Nullable Long alias,
@@ -41,9 +42,8 @@ public record Sparkplug(long millis, long sequence, List<Metric> metrics) {
       @Nullable Object value,
       List<Metric> members) {}
 
-  /// The levels of a topic or filter before [#NAMESPACE], such as the mount point of a tenant.
-  ///
-  /// @return null if it has no such level
+  /// Returns the levels of a topic or filter that precede [#NAMESPACE], such as the mount point of
+  /// a tenant. Returns null if the topic does not contain the namespace.
   public static @Nullable String prefixOf(String topic) {
     if (topic.startsWith(NAMESPACE)) {
       return "";
@@ -52,15 +52,16 @@ public record Sparkplug(long millis, long sequence, List<Metric> metrics) {
     return slash < 0 ? null : topic.substring(0, slash + 1);
   }
 
-  /// Also true for a birth below a prefix.
+  /// Whether the topic is a birth topic, with or without a prefix.
   public static boolean isBirth(String topic) {
     return topic.contains("BIRTH/") && topic.equals(topicOf("BIRTH", topic));
   }
 
-  /// Another topic of the same node or device, below the same prefix.
+  /// Returns the topic for another kind of message from the same edge node or device, with the same
+  /// prefix.
   ///
-  /// @param kind like `BIRTH` or `DATA`
-  /// @return null if the topic belongs to neither
+  /// @param kind the message type, such as `BIRTH` or `DATA`
+  /// @return the topic, or null if the given topic belongs to neither an edge node nor a device
   public static @Nullable String topicOf(String kind, String topic) {
     Matcher parts = TOPIC.matcher(topic);
     return parts.matches() ? parts.group(1) + kind + parts.group(3) : null;

@@ -13,7 +13,7 @@ import javax.net.ssl.TrustManager;
 public final class CipherSuites {
   private CipherSuites() {}
 
-  /// Those of some names of OpenSSL or IANA that stand for a suite that is offered.
+  /// Returns those of the given OpenSSL or IANA names that denote an offered suite.
   public static List<String> known(List<String> names) {
     return names.isEmpty() ? names : names.stream().filter(byName()::containsKey).toList();
   }
@@ -27,11 +27,11 @@ public final class CipherSuites {
     return suites;
   }
 
-  /// Suites of TLS 1.2 and 1.3 have nothing in common. So a list that names none of a version
-  /// leaves that version as it is.
+  /// Returns the suites to enable. TLS 1.2 and TLS 1.3 have no suites in common, so if the list
+  /// names no suite of one version, that version keeps all of its suites.
   ///
-  /// @param names all are [#known]
-  /// @return IANA names
+  /// @param names suite names, all of which must be [#known]
+  /// @return the IANA names of the suites
   public static List<String> chosen(List<String> names) {
     List<String> named = names.stream().map(byName()::get).distinct().toList();
     List<String> chosen = new ArrayList<>(named);
@@ -46,7 +46,7 @@ public final class CipherSuites {
   private static List<String> all() {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[0], null); // the default would read all authorities
+      context.init(null, new TrustManager[0], null); // the default would load all CA certificates
       return Stream.of(context.getDefaultSSLParameters().getCipherSuites())
           .filter(suite -> isOfTls13(suite) || suite.matches("TLS_(ECDHE|DHE_RSA)_.*"))
           .toList();

@@ -8,12 +8,13 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// TLS for a connection that Relais opens to another server.
+/// The TLS settings for a connection that Relais opens to another server.
 ///
-/// @param ca the authorities to trust; null: those of the JDK
-/// @param certificate what Relais shows, together with `key`; null: nothing
+/// @param ca the file with the CA certificates to trust, or null to trust the JDK's CAs
+/// @param certificate the client certificate that Relais presents, whose private key is in `key`,
+///   or null for no client certificate
 public record ClientTls(@Nullable Path ca, @Nullable Path certificate, @Nullable Path key) {
-  /// Reads the files. The caller must turn on the check of the host name.
+  /// Creates a context from the files. The caller must enable host name verification.
   public SSLContext context() throws IOException {
     return context(trust());
   }

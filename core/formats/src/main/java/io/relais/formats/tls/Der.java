@@ -5,8 +5,8 @@ import java.security.PublicKey;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// The little of ASN.1 that it takes to tell files apart, and to bring old keys into the JDK's
-/// form.
+/// Minimal ASN.1 support: enough to detect the type of a file, and to convert keys in legacy
+/// formats to PKCS#8 for the JDK.
 final class Der {
   static final String PKCS_12 = "PKCS12";
 
@@ -17,7 +17,8 @@ final class Der {
 
   private Der() {}
 
-  /// The label that these bytes would have in PEM, or [#PKCS_12]; null if they are not DER.
+  /// Returns the label that these bytes would have in PEM, or [#PKCS_12], or null if they are not
+  /// DER.
   static @Nullable String label(byte[] der) {
     if (der.length < 16 || der[0] != SEQUENCE || contentAt(der, 0) > 6) {
       return null;
@@ -43,8 +44,9 @@ final class Der {
         : "CERTIFICATE";
   }
 
-  /// The JDK accepts such lengths, in a time that grows with the square of their nesting. All other
-  /// mistakes are left to it.
+  /// Whether any element has an indefinite length. The JDK accepts indefinite lengths, but its
+  /// parsing time grows with the square of their nesting depth. Detecting all other errors is left
+  /// to the JDK.
   static boolean hasIndefiniteLength(byte[] der) {
     for (int at = 0; at + 1 < der.length; ) {
       if (der[at + 1] == (byte) 0x80) {
@@ -60,9 +62,9 @@ final class Der {
     return false;
   }
 
-  /// Old formats of RSA and EC keys do not contain the type of the key, for example its curve. This
-  /// takes it from the public key: `PrivateKeyInfo ::= SEQUENCE { INTEGER 0, AlgorithmIdentifier,
-  /// OCTET STRING }`.
+  /// Converts an RSA or EC key in a legacy format to PKCS#8: `PrivateKeyInfo ::= SEQUENCE { INTEGER
+  /// 0, AlgorithmIdentifier, OCTET STRING }`. Legacy formats do not contain the key's type, for
+  /// example its curve, so the type is taken from the public key.
   static byte[] pkcs8(PublicKey publicKey, byte[] key) {
     ByteArrayOutputStream inside = new ByteArrayOutputStream();
     inside.writeBytes(new byte[] {INTEGER, 1, 0});
@@ -71,7 +73,8 @@ final class Der {
     return tagged(SEQUENCE, inside.toByteArray());
   }
 
-  /// The first part of `SubjectPublicKeyInfo ::= SEQUENCE { AlgorithmIdentifier, BIT STRING }`.
+  /// Returns the `AlgorithmIdentifier` from `SubjectPublicKeyInfo ::= SEQUENCE {
+  /// AlgorithmIdentifier, BIT STRING }`.
   private static byte[] algorithm(PublicKey publicKey) {
     byte[] encoded = publicKey.getEncoded();
     int start = contentAt(encoded, 0);

@@ -12,8 +12,8 @@ import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.jcajce.JcePKCSPBEInputDecryptorProviderBuilder;
 
-/// Decrypts private keys. The JDK knows few of the ciphers that OpenSSL uses for them, so Bouncy
-/// Castle does it. Loading that library takes time, so nothing else of TLS touches it.
+/// Decrypts private keys with Bouncy Castle, because the JDK supports few of the ciphers that
+/// OpenSSL uses for keys. Loading Bouncy Castle is slow, so no other TLS class uses it.
 final class EncryptedKey {
   private EncryptedKey() {}
 
@@ -25,7 +25,8 @@ final class EncryptedKey {
                   new JcePKCSPBEInputDecryptorProviderBuilder()
                       .setProvider(new BouncyCastleProvider())
                       .build(password.toCharArray())));
-    } catch (IOException | PKCSException | RuntimeException e) { // its text may quote the key
+      // not kept as the cause: its message may quote the key
+    } catch (IOException | PKCSException | RuntimeException e) {
       throw wrongPassword(file);
     }
   }
@@ -38,7 +39,8 @@ final class EncryptedKey {
           return block(pair.decryptKeyPair(decryptor).getPrivateKeyInfo());
         }
       }
-    } catch (IOException | RuntimeException e) { // its text may quote the key
+      // not kept as the cause: its message may quote the key
+    } catch (IOException | RuntimeException e) {
       throw wrongPassword(file);
     }
     throw wrongPassword(file);

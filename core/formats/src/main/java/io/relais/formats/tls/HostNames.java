@@ -9,19 +9,20 @@ import java.util.stream.Stream;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 
-/// Host names that OpenSSL accepts in TLS and the JDK does not, like Docker's `mqtt_broker`.
+/// Handles host names that OpenSSL accepts in TLS but the JDK rejects, such as Docker's
+/// `mqtt_broker`.
 public final class HostNames {
-  private static final Integer DNS_NAME = 2; // GeneralName of RFC 5280
+  private static final Integer DNS_NAME = 2; // a GeneralName type in RFC 5280
 
   private HostNames() {}
 
-  /// Whether the JDK refuses to look for this name in a certificate.
+  /// Whether the JDK refuses to match this host name against a certificate.
   public static boolean isUnusual(String host) {
     return host.indexOf('_') >= 0;
   }
 
-  /// Whether a certificate has exactly this name: among its DNS names, or if it has none, as its
-  /// common name.
+  /// Whether `host` exactly matches one of the certificate's DNS names or, if the certificate has
+  /// no DNS names, its common name.
   public static boolean isFor(X509Certificate certificate, String host) {
     String bare = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
     try {
@@ -41,7 +42,7 @@ public final class HostNames {
       }
       return names.stream().anyMatch(bare::equalsIgnoreCase);
     } catch (CertificateParsingException | InvalidNameException e) {
-      return false; // nothing in it is to be trusted then
+      return false; // do not trust a certificate that cannot be parsed
     }
   }
 }

@@ -21,11 +21,11 @@ import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/// A private key with the certificates that prove whose it is.
+/// A private key with its certificate chain.
 ///
 /// Owner: immutable.
 ///
-/// @param chain the key's own certificate first, then the issuer of each
+/// @param chain the key's own certificate first, with each certificate followed by its issuer
 public record Identity(PrivateKey key, List<X509Certificate> chain) {
   public Identity {
     chain = List.copyOf(chain);
@@ -33,9 +33,9 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
 
   /// Reads PEM, DER or PKCS#12. The certificates may be in any order.
   ///
-  /// @param key may be the same file
-  /// @param password of the key; null: it has none
-  /// @throws IOException with the file and the problem
+  /// @param key the key file, which may be the same file as `certificates`
+  /// @param password the key's password, or null if the key is not encrypted
+  /// @throws IOException with a message that names the file and the problem
   public static Identity of(TlsFile certificates, TlsFile key, @Nullable String password)
       throws IOException {
     if (Der.PKCS_12.equals(Der.label(certificates.bytes()))) {
@@ -100,7 +100,8 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     try {
       byte[] encoded = isOld ? Der.pkcs8(publicKey, block.der()) : block.der();
       key = KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(encoded));
-    } catch (GeneralSecurityException | RuntimeException e) { // its text may quote the key
+      // not kept as the cause: its message may quote the key
+    } catch (GeneralSecurityException | RuntimeException e) {
       throw new IOException(
           "%s: the private key is damaged, or does not match the certificate, which is for %s"
               .formatted(file, algorithm));
@@ -131,15 +132,15 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
       verifier.update(text);
       return verifier.verify(signature);
     } catch (InvalidKeyException | SignatureException | RuntimeException unused) {
-      return false; // another curve or another length
+      return false; // the keys differ in curve or length
     } catch (GeneralSecurityException e) {
       throw new IOException(
           file + ": certificates with keys of type " + algorithm + " cannot be used", e);
     }
   }
 
-  /// Adds the intermediate certificates that the chain lacks, as OpenSSL does. Clients have the
-  /// root already.
+  /// Adds missing intermediate certificates to the chain, as OpenSSL does. The root is omitted,
+  /// because clients already have it.
   public Identity completedFrom(List<X509Certificate> authorities) {
     return extended(authorities.stream().filter(ca -> !isIssuedBy(ca, ca)).toList());
   }
@@ -160,7 +161,8 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     }
   }
 
-  /// The name is not enough, because an authority often keeps it when it gets a new key.
+  /// Checks the signature as well as the issuer name, because a CA often keeps its name when it
+  /// gets a new key.
   private static boolean isIssuedBy(X509Certificate certificate, X509Certificate issuer) {
     if (!certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
       return false;
@@ -173,7 +175,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     }
   }
 
-  /// @param alias the name that its key managers give it
+  /// @param alias the alias of this identity in the key managers
   public KeyManagerFactory keyManagers(String alias) throws IOException {
     try {
       KeyStore store = KeyStore.getInstance("PKCS12");
@@ -188,7 +190,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     }
   }
 
-  /// Without the key.
+  /// Returns the certificate's subject, and never reveals the key.
   @Override
   public String toString() {
     return chain.getFirst().getSubjectX500Principal().toString();

@@ -19,15 +19,15 @@ public final class Pem {
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
 
-  /// Three times the largest RSA key. The JDK's time for a key can grow with the square of its
-  /// size.
+  /// Three times the size of the largest RSA key. The time that the JDK needs for a key can grow
+  /// with the square of the key's size.
   private static final int KEY_BYTES_MAX = 32 << 10;
 
   record Block(String label, byte[] der) {}
 
   private Pem() {}
 
-  /// @return at least one
+  /// @return at least one certificate
   public static List<X509Certificate> certificates(TlsFile file) throws IOException {
     List<X509Certificate> certificates = new ArrayList<>();
     for (Block block : blocks(file)) {
@@ -41,7 +41,7 @@ public final class Pem {
               (X509Certificate)
                   CertificateFactory.getInstance("X.509")
                       .generateCertificate(new ByteArrayInputStream(block.der)));
-        } catch (CertificateException | RuntimeException e) { // the JDK has both for bad input
+        } catch (CertificateException | RuntimeException e) { // the JDK throws both for bad input
           throw new IOException(damaged, e);
         }
       }
@@ -53,11 +53,11 @@ public final class Pem {
     return certificates;
   }
 
-  /// The first private key, decrypted.
+  /// Returns the first private key in the file, decrypted if necessary.
   static Block key(TlsFile file, @Nullable String password) throws IOException {
     for (Block block : blocks(file)) {
       if (!block.label.matches("(RSA |EC |ENCRYPTED )?PRIVATE KEY")) {
-        continue; // EC PARAMETERS, or certificates in the same file
+        continue; // skip EC PARAMETERS, or certificates in the same file
       }
       if (block.der.length > KEY_BYTES_MAX) {
         throw new IOException(
@@ -68,7 +68,7 @@ public final class Pem {
           ? EncryptedKey.ofPkcs8(file, block.der, required(file, password))
           : block;
     }
-    // An encrypted key of an old format has headers, so it is no block.
+    // An encrypted key in a legacy format has headers, so the BLOCK pattern does not match it.
     if (SavedText.lenient(file.bytes()).contains("Proc-Type: 4,ENCRYPTED")) {
       return EncryptedKey.ofOldFormat(file, required(file, password));
     }

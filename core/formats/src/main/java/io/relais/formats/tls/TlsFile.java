@@ -14,14 +14,14 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a file with certificates, a key or its password contained at one time. Two are equal if
-/// nothing has changed.
+/// A snapshot of a file that contains certificates, a key or a key's password. Two snapshots are
+/// equal if the file has not changed.
 ///
-/// Owner: immutable. Limits: [#BYTES_MAX], unless the caller says otherwise.
+/// Owner: immutable. Limits: [#BYTES_MAX], unless the caller passes another limit.
 public record TlsFile(Path path, byte[] bytes) {
   private static final int BYTES_MAX = 4 << 20;
 
-  /// @throws IOException with the file and the problem
+  /// @throws IOException with a message that names the file and the problem
   public static TlsFile read(Path path) throws IOException {
     return read(path, BYTES_MAX);
   }
@@ -41,7 +41,8 @@ public record TlsFile(Path path, byte[] bytes) {
     }
   }
 
-  /// The certificates that OpenSSL finds in a directory: those that `openssl rehash` has named.
+  /// Reads the certificates that OpenSSL would find in a directory: the files with names created by
+  /// `openssl rehash`.
   public static List<TlsFile> readHashed(Path directory) throws IOException {
     List<TlsFile> all = new ArrayList<>();
     if (Files.isRegularFile(directory)) {
@@ -69,7 +70,7 @@ public record TlsFile(Path path, byte[] bytes) {
         cause);
   }
 
-  /// The first line, as OpenSSL reads a password.
+  /// Returns the first line, which is how OpenSSL reads a password file.
   public String firstLine() {
     return SavedText.lenient(bytes).lines().findFirst().orElse("");
   }

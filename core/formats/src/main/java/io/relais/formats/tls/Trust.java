@@ -14,8 +14,8 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the certificate of the other side against authorities. The JDK also checks the host name
-/// of a server, if the connection asks for that. The names that it refuses to compare are left to
+/// Verifies the peer's certificate against a set of CAs. The JDK also verifies a server's host name
+/// if the connection requests that. Host names that the JDK refuses to match are verified by
 /// [HostNames].
 ///
 /// Owner: immutable.
@@ -28,14 +28,15 @@ public final class Trust extends X509ExtendedTrustManager {
     this.anyHost = anyHost;
   }
 
-  /// @param authorities null: those of the JDK
+  /// @param authorities the trusted CAs, or null to use the JDK's default CAs
   public static Trust of(@Nullable List<X509Certificate> authorities) throws IOException {
     return new Trust((X509ExtendedTrustManager) factory(authorities).getTrustManagers()[0], false);
   }
 
-  /// For libraries that take nothing else. It knows only the host names of the JDK.
+  /// Creates a factory for libraries that only accept a `TrustManagerFactory`. Its trust managers
+  /// support only the host names that the JDK accepts.
   ///
-  /// @param authorities null: those of the JDK
+  /// @param authorities the trusted CAs, or null to use the JDK's default CAs
   public static TrustManagerFactory factory(@Nullable List<X509Certificate> authorities)
       throws IOException {
     try {
@@ -55,7 +56,7 @@ public final class Trust extends X509ExtendedTrustManager {
     }
   }
 
-  /// Checks all of a certificate but whom it is for.
+  /// Returns a trust manager that verifies everything except the host name.
   public Trust forAnyHost() {
     return new Trust(checking, true);
   }
@@ -82,7 +83,7 @@ public final class Trust extends X509ExtendedTrustManager {
     }
   }
 
-  /// @return false if the JDK has to check it
+  /// @return false if the certificate was not checked here, so the JDK must check it
   private boolean checkedHere(X509Certificate[] chain, String kind, @Nullable SSLSession session)
       throws CertificateException {
     String host = session == null ? null : session.getPeerHost();

@@ -1,4 +1,4 @@
-/// Certificates, keys and trust, for every connection with TLS.
+/// Certificates, keys and trust managers for all TLS connections.
 @NullMarked
 package io.relais.formats.tls;
 

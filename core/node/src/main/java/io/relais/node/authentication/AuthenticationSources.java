@@ -32,17 +32,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The configured sources of authentication. When the configuration changes, old sources stay open
-/// for a while, so that running logins can finish.
+/// The configured authentication sources. When the configuration changes, the old sources stay open
+/// for a while, so that logins in progress can finish.
 ///
-/// Owner: one thread at a time may change them.
+/// Owner: one thread at a time may change the sources.
 public final class AuthenticationSources implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AuthenticationSources.class);
   private static final Duration UNTIL_CLOSED = Duration.ofSeconds(30);
 
-  /// The part of a configuration that decides about sources.
+  /// The part of a configuration that determines the sources.
   ///
-  /// @param listeners by their names
+  /// @param listeners the settings of each listener, keyed by listener name
   record Wanted(AuthenticationConfiguration shared, Map<String, OfListener> listeners) {
     record OfListener(List<String> sources, @Nullable Path passwordFile) {
       boolean asks(AuthenticationSource source) {
@@ -110,8 +110,8 @@ public final class AuthenticationSources implements AutoCloseable {
   private @Nullable DecoySalts salts;
   private @Nullable Rehashing rehashing;
 
-  /// @param first sources that are asked before the configured ones
-  /// @throws IOException with the file that causes the problem
+  /// @param first sources that are queried before the configured sources
+  /// @throws IOException with a message that names the file at fault
   public AuthenticationSources(
       List<AuthenticationSource> first, SourceOpener opener, Configuration configuration)
       throws IOException {
@@ -128,7 +128,7 @@ public final class AuthenticationSources implements AutoCloseable {
     return authentication;
   }
 
-  /// Accepts logins with SCRAM from now on. Called once.
+  /// Starts accepting SCRAM logins. Called once.
   public void acceptScram(DecoySalts forUnknownUsers) {
     salts = forUnknownUsers;
     for (String listener : opened.wanted.listeners.keySet()) {
@@ -141,7 +141,7 @@ public final class AuthenticationSources implements AutoCloseable {
     users().acceptScram(forUnknownUsers);
   }
 
-  /// Sets who replaces hashes, if the configuration asks for that. Called once.
+  /// Sets the object that rehashes passwords, if the configuration enables rehashing. Called once.
   public void rehashBy(Rehashing by) {
     rehashing = by;
     useAlgorithm();
@@ -192,8 +192,8 @@ public final class AuthenticationSources implements AutoCloseable {
     return listenerUsers;
   }
 
-  /// @param callback gets the users that were deleted from a password file, to disconnect their
-  ///   clients. Any thread
+  /// @param callback receives the names of users that were deleted from a password file, so that it
+  ///   can disconnect their clients. May be called from any thread
   public void onRemoved(Consumer<Collection<String>> callback) {
     removed = callback;
   }
@@ -205,12 +205,12 @@ public final class AuthenticationSources implements AutoCloseable {
     return users;
   }
 
-  /// Whether a listener has any sources.
+  /// Whether a listener has any configured authentication source.
   public boolean areConfigured(String listener) {
     return authentication.sourcesOf(listener).stream().anyMatch(AuthenticationSource::isConfigured);
   }
 
-  /// Open sources that are not used yet.
+  /// Sources that are open but not yet in use.
   public final class Prepared {
     private final @Nullable Opened next;
 
@@ -238,7 +238,8 @@ public final class AuthenticationSources implements AutoCloseable {
     }
   }
 
-  /// @throws IOException with the file that causes the problem. Then nothing has changed
+  /// @throws IOException with a message that names the file at fault. Nothing has changed in that
+  ///   case
   public Prepared prepare(Configuration configuration) throws IOException {
     Wanted desired = Wanted.of(configuration);
     return new Prepared(desired.equals(opened.wanted) ? null : Opened.of(desired, opener));

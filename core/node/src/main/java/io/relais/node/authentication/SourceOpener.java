@@ -25,11 +25,11 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Opens the sources of authentication that come after users with passwords: first tokens, then
-/// directories, then those of plugins, then an HTTP service.
+/// Opens the authentication sources that are queried after the built-in users: first JWT, then
+/// directories, then plugin authenticators, then an HTTP service.
 public record SourceOpener(Passwords passwords, RunningPlugins plugins) {
-  /// @param closedAfter gets what must be closed after the broker
-  /// @throws IOException with the file that causes the problem
+  /// @param closedAfter collects the resources that must be closed after the broker
+  /// @throws IOException with a message that names the file at fault
   List<AuthenticationSource> open(
       AuthenticationConfiguration configuration, List<AutoCloseable> closedAfter)
       throws IOException {

@@ -13,7 +13,7 @@ import io.relais.runtime.problem.ApiException;
 import java.util.List;
 import java.util.NavigableMap;
 
-/// The endpoints that list and release members that have lost their tenant.
+/// The endpoints that list and release former members, which have lost their tenant.
 record FormerMemberEndpoints(TenantMembers members, RunningConfiguration running, AuditLog audit) {
   void addTo(Operations operations) {
     operations
@@ -42,7 +42,7 @@ record FormerMemberEndpoints(TenantMembers members, RunningConfiguration running
   private List<FormerMember> release(Call call) {
     running.follow();
     if (running.rejectionReason()
-        != null) { // it would release members that have a tenant on other nodes
+        != null) { // this node could release members that still have a tenant on other nodes
       throw ApiException.conflict(
           "This node cannot apply the newest configuration; fix that, or use another node");
     }

@@ -17,8 +17,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/// A copy of a backup that is only tried out. It has the names and positions of the real node, so
-/// it must not act towards other systems. Each feature that would do so asks `Node.isIsolated`.
+/// Isolates a node that runs a trial copy of a backup. The copy has the same names and positions as
+/// the real node, so it must not contact other systems. Each feature that would do so checks
+/// `Node.isIsolated`.
 public final class Isolation implements Feature {
   private static final AlarmKind ISOLATED = AlarmKind.warning("isolated");
   private static final String MEANING =
@@ -34,7 +35,8 @@ public final class Isolation implements Feature {
     PrivateFiles.write(data.resolve(DataDirectory.ISOLATED), MEANING + ".\n");
   }
 
-  /// Names what reaches other systems, as far as the documents of a store tell.
+  /// Lists the configured items that contact other systems, as far as the store's documents show
+  /// them.
   public static List<String> outgoingIn(Function<String, NavigableMap<String, String>> documents) {
     Set<String> names = new TreeSet<>();
     ConfigurationRevision newest = Revisions.newest(documents.apply(Revisions.COLLECTION));

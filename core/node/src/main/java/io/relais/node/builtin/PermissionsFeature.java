@@ -27,8 +27,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Runs `authorization.sources`. It is part of the kernel, so that no missing jar can switch them
-/// off.
+/// Runs the permission sources in `authorization.sources`. This feature is part of the kernel, so
+/// that a missing jar cannot disable them.
 public final class PermissionsFeature implements Feature {
   private static final AlarmKind FAILING = AlarmKind.critical("permissions-failing");
 
@@ -86,7 +86,8 @@ public final class PermissionsFeature implements Feature {
     var clearAll =
         api.questions()
             .define("clear permissions", Boolean.class, Boolean.class, unused -> clear(null));
-    // A separate question, because a node of 1.1.0 would ignore a new field and clear everything.
+    // This is a separate request type, because a 1.1.0 node would ignore a new field and clear the
+    // whole cache.
     var clearUser =
         api.questions()
             .define("clear permissions of user", String.class, Boolean.class, this::clear);
@@ -112,7 +113,7 @@ public final class PermissionsFeature implements Feature {
             });
   }
 
-  /// @param username null: all users
+  /// @param username the user whose cached permissions to clear, or null for all users
   private boolean clear(@Nullable String username) {
     sources.forEach(username == null ? CachedPermissions::clear : source -> source.clear(username));
     context.broker().access().recheck(username);

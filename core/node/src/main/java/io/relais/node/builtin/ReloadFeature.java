@@ -15,16 +15,16 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Watches the configuration file, and raises an alarm while the last reload has failed.
+/// Watches the configuration file, and raises an alarm if the last reload failed.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread that may block.
 public final class ReloadFeature implements Feature {
   private static final AlarmKind FAILED = AlarmKind.critical("reload-failed");
   private static final Duration PERIOD = Duration.ofSeconds(2);
 
   private final Reloads reloads;
   private @Nullable Worker watch;
-  private byte[] seen = {}; // by the watch
+  private byte[] seen = {}; // the file's content at the last poll
   private byte[] applied = {};
 
   public ReloadFeature(FeatureContext context, @Nullable Path file) {
@@ -52,7 +52,8 @@ public final class ReloadFeature implements Feature {
     }
   }
 
-  /// Waits until the file is the same twice, because half of it could be valid and lack the rules.
+  /// Reloads a changed file only after two polls have read the same content, because a half-written
+  /// file could be valid but lack the rules.
   private Duration poll(Path file) {
     try {
       byte[] now = Files.readAllBytes(file);

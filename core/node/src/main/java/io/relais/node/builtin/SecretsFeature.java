@@ -16,7 +16,7 @@ import io.relais.storage.ClusterFormats;
 import java.time.Duration;
 import java.util.List;
 
-/// Runs the [Secrets] of a node. It starts before anything stores a document.
+/// Manages the [Secrets] of a node. This feature starts before any document is stored.
 ///
 /// Owner: the thread that starts and stops the node.
 public final class SecretsFeature implements Feature {
@@ -25,7 +25,8 @@ public final class SecretsFeature implements Feature {
 
   public SecretsFeature(FeatureContext context, Keyring keyring, KeyExchange exchange) {
     Store store = context.broker().store();
-    // Nodes with the log of an embedding program have no links that could carry a key.
+    // Nodes that use a log supplied by an embedding program have no cluster links over which to
+    // exchange a key.
     boolean lacksLinks = store.isShared() && store.transfers() == null;
     secrets =
         new Secrets(

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Raises alarms for configurations that are valid, but probably allow more than intended.
 ///
-/// Owner: its lock.
+/// Owner: any thread, guarded by this object's lock.
 final class TenantAlarms {
   private static final AlarmKind MIXED = AlarmKind.warning("client-without-tenant");
   private static final AlarmKind MISSED = AlarmKind.warning("denial-misses-tenants");

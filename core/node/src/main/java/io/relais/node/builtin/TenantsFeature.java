@@ -31,7 +31,7 @@ import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Puts the section `tenants` in force, and shows what each tenant uses.
+/// Applies the `tenants` section of the configuration, and reports each tenant's resource usage.
 public final class TenantsFeature implements Feature {
   private static final Logger LOG = LoggerFactory.getLogger(TenantsFeature.class);
   private static final String REFUSES =
@@ -68,7 +68,7 @@ public final class TenantsFeature implements Feature {
     context.limits(this::limits);
   }
 
-  /// Waits as long as the store needs, but unlike `join`, ends if the start is interrupted.
+  /// Waits for the store without a timeout. Unlike `join`, it throws if startup is interrupted.
   private static void await(CompletableFuture<?> counted) {
     try {
       counted.get();

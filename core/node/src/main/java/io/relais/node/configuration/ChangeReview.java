@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Checks what a valid change would do to stored data and to the members of tenants.
+/// Checks how a valid configuration change would affect stored data and the members of tenants.
 public record ChangeReview(
     RunningConfiguration running,
     TenantMembers members,
@@ -29,16 +29,16 @@ public record ChangeReview(
     AccessControl access) {
   private static final int WARNINGS_MAX = 100;
 
-  /// @throws ApiException if known users would lose their tenant, unless that is allowed, or if a
-  ///   tenant would get the data of another
+  /// @throws ApiException if known users would lose their tenant and `allowsOrphans` is false, or
+  ///   if a tenant would get another tenant's data
   TenantMembers.Plan review(Configuration next, boolean allowsOrphans) {
     return review(next, Map.of(), null, allowsOrphans);
   }
 
-  /// The same for a change that also has users and access rules.
+  /// Reviews a change that also modifies users and access rules.
   ///
   /// @param changedUsers see [TenantMembers#plan]
-  /// @param changedRules null: the rules of the store stay
+  /// @param changedRules the new access rules, or null if the stored rules do not change
   TenantMembers.Plan review(
       Configuration next,
       Map<String, @Nullable List<String>> changedUsers,
@@ -71,7 +71,7 @@ public record ChangeReview(
     return new TenantMembers.Plan(plan.records(), warnings);
   }
 
-  /// What looks wrong about the running configuration.
+  /// Returns the warnings about the running configuration.
   List<String> currentWarnings() {
     List<String> warnings = new ArrayList<>(running.warnings());
     warnings.addAll(ruleWarnings(rules.asWritten().rules(), running.configuration()));

@@ -43,9 +43,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// API calls that show and change the configuration of a running node.
+/// The REST endpoints that show and change the configuration of a running node.
 ///
-/// Owner: its lock, so there is only one change at a time.
+/// Owner: any thread, guarded by this object's lock, so only one change runs at a time.
 public final class ConfigurationEndpoints {
   private static final String DRY_RUN = "dryRun";
   private static final String DRY_RUN_IS = "Only report errors, or what would change";
@@ -82,7 +82,8 @@ public final class ConfigurationEndpoints {
     return reloads;
   }
 
-  /// Only those of the newest revision are in use.
+  /// Replaces the secrets in a revision. Only the secrets of the newest revision count as being in
+  /// use.
   private ConfigurationRevision replaceSecrets(
       ConfigurationRevision revision, SecretFields.Replacement replacement) {
     boolean isOld = revisions.hasNewerThan(revision.number());
@@ -93,12 +94,13 @@ public final class ConfigurationEndpoints {
             (name, secret) -> replacement.of(isOld ? null : name, secret)));
   }
 
-  /// The values that the API has set, for an administrator to edit.
+  /// Returns the values set through the API, with secrets masked, for an administrator to edit.
   public Map<String, JsonNode> maskedValues() {
     return secrets.masked(revisions.values());
   }
 
-  /// A value with the stored secrets that it would keep if it were saved.
+  /// Returns `value` with its masked secrets replaced by the stored secrets, as saving the value
+  /// would do.
   public JsonNode unmasked(String key, JsonNode value) {
     return secrets
         .usable(secrets.unmasked(Map.of(key, value), revisions.values()))
@@ -190,7 +192,8 @@ public final class ConfigurationEndpoints {
     return shown(revision, values);
   }
 
-  /// Old revisions may contain whole URLs.
+  /// Returns a revision for display. URLs in its changes are redacted, because old revisions may
+  /// contain complete URLs.
   private static ConfigurationRevision shown(
       ConfigurationRevision revision, @Nullable Map<String, JsonNode> values) {
     List<ConfigurationChange> changes =
@@ -269,7 +272,8 @@ public final class ConfigurationEndpoints {
     return set(call, values, null);
   }
 
-  /// Sets one key for another call, which has checked the caller and the key.
+  /// Sets one setting on behalf of another endpoint, which has already checked the caller and the
+  /// key.
   public synchronized void put(Call call, String key, JsonNode value) {
     mayBeSet(key);
     Map<String, JsonNode> values = new TreeMap<>(revisions.values());
@@ -288,8 +292,8 @@ public final class ConfigurationEndpoints {
     return true;
   }
 
-  /// Refuses changes that would give a key with scopes more permissions than its scope: for
-  /// secrets, authentication, and addresses of other services.
+  /// Refuses changes that would let a scoped API key exceed its scopes: changes to secrets,
+  /// authentication, and the addresses of other services.
   private void mayChange(Caller caller, Map<String, JsonNode> values) {
     if (caller.isUnbounded()) {
       return;
@@ -324,7 +328,8 @@ public final class ConfigurationEndpoints {
       Call call, Map<String, JsonNode> requested, @Nullable Long reverted) {
     Map<String, JsonNode> values = new TreeMap<>(requested);
     Map<String, JsonNode> currentValues = revisions.values();
-    // Old revisions may contain keys that the API cannot set. They stay only while in force.
+    // Old revisions may contain settings that the API cannot set. Keep such a setting only if its
+    // value is currently in effect.
     values
         .entrySet()
         .removeIf(
@@ -349,9 +354,9 @@ public final class ConfigurationEndpoints {
     return told(newRevision.number(), changes, reviewed.warnings());
   }
 
-  /// A valid change that is neither applied nor stored.
+  /// A validated change that has not been applied or stored yet.
   ///
-  /// @param changes all of them; the revision may have fewer
+  /// @param changes the complete list of changes; the list in `revision` may be shortened
   record Prepared(
       RunningConfiguration.Plan plan,
       List<ConfigurationChange> changes,

@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Says which stored data a change of the configuration deletes, or leaves without its clients.
-/// Relais knows entries only by name, so a renamed entry counts as removed. Features add their own
-/// `Feature.dataWarnings`.
+/// Warns about stored data that a configuration change would delete or leave without clients.
+/// Relais identifies entries only by name, so a renamed entry counts as removed. Features add their
+/// own warnings in `Feature.dataWarnings`.
 ///
 /// Owner: one comparison.
 final class DataWarnings {
@@ -26,7 +26,7 @@ final class DataWarnings {
     this.to = to;
   }
 
-  /// @param tenantsWithData those of `from` that have sessions, queues or stored messages
+  /// @param tenantsWithData the tenants in `from` that have sessions, queues or stored messages
   static List<String> of(
       Configuration from, Configuration to, List<TenantSettings> tenantsWithData) {
     var comparison = new DataWarnings(to);

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The section `configuration`: what the API can set, nested as in relais.yaml.
+/// The `configuration` section of a declaration. It contains the settings that the API can set,
+/// nested as in relais.yaml.
 record DeclaredConfiguration(
     ConfigurationEndpoints calls,
     RunningConfiguration running,
@@ -87,7 +88,8 @@ record DeclaredConfiguration(
     }
   }
 
-  /// Webhooks are stored as one list, but declared one by one.
+  /// Merges the declared webhooks into the stored list. Webhooks are stored as one list, but
+  /// declared individually.
   private static Map<String, JsonNode> withWholeWebhooks(
       Map<String, JsonNode> declared, Set<String> removed, Map<String, JsonNode> before) {
     Predicate<String> isWebhook = WebhookEntries::isEntry;
@@ -105,7 +107,7 @@ record DeclaredConfiguration(
     return keys;
   }
 
-  /// An alarm whose channel does not exist would tell nobody.
+  /// Rejects alarms that refer to a channel that would not exist, because they would notify nobody.
   private void checkChannels(JsonNode rule, boolean isChanged, ChangeSet changes) {
     for (JsonNode channels : rule.path("alarms").findValues("channels")) {
       for (JsonNode channel : channels) {
@@ -154,7 +156,8 @@ record DeclaredConfiguration(
     }
   }
 
-  /// The other sections can take a user out of its tenant too, so this waits for them.
+  /// Defers the review until all sections are planned, because other sections can also remove a
+  /// user from a tenant.
   private void review(Configuration next, ChangeSet changes) {
     changes.afterAllSections(
         () -> {

@@ -14,7 +14,8 @@ import java.util.function.UnaryOperator;
 ///
 /// @param isIsolated false for a normal node, which has no such restrictions
 public record IsolatedCopy(boolean isIsolated, Store store) {
-  /// How the node tightens the access rules while it has this configuration.
+  /// Returns the function that tightens the access rules while the node runs with this
+  /// configuration.
   public UnaryOperator<List<Rule>> ruleRestriction(Configuration configuration) {
     return written ->
         isIsolated ? MissingListeners.restrict(written, configuration, recordedTenants()) : written;

@@ -54,17 +54,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
-/// The current configuration, and how it changes without a restart.
+/// Holds the current configuration, and applies changes without a restart.
 ///
-/// Owner: its lock. `wanted` is the newest configuration. Keys that need a restart still have their
-/// value from `start`.
+/// Owner: any thread, guarded by this object's lock. `desired` is the newest configuration.
+/// Settings that need a restart keep their value from `start`.
 public final class LiveConfiguration implements RunningConfiguration {
   private static final Logger LOG = LoggerFactory.getLogger(LiveConfiguration.class);
   private static final String RULES = "authorization.rules";
   private static final String REWRITE = "rewrite";
   private static final String NONE = "(none)";
 
-  /// A variable may override these, and the API can still set the rest of the tenant.
+  /// The limits of a tenant. An environment variable may override them without preventing the API
+  /// from setting the tenant's other settings.
   private static final Pattern TENANT_LIMIT =
       Pattern.compile("tenants\\.[^.]+\\.(connections|sessions|queues|stored-bytes|rates\\..+)");
 
@@ -145,7 +146,8 @@ public final class LiveConfiguration implements RunningConfiguration {
     return all.isEmpty() ? null : String.join(", ", all);
   }
 
-  /// The limits that hold in the cluster in place of those of this node.
+  /// Returns the cluster's store limits that differ from this node's configured limits, and apply
+  /// instead of them.
   private Map<String, String> heldLimits() {
     Store store = broker.administration().store();
     return store.isShared()
@@ -171,7 +173,7 @@ public final class LiveConfiguration implements RunningConfiguration {
       boolean needsRestart = known.effect() == Effect.RESTART;
       Setting shown = needsRestart ? before.get(name) : next;
       if (shown == null && next == null) {
-        continue; // an entry of a list that is shorter now
+        continue; // an entry that has been removed from a list
       }
       keys.add(told(known, shown, needsRestart ? next : shown, whole));
     }
@@ -246,7 +248,7 @@ public final class LiveConfiguration implements RunningConfiguration {
         .orElseThrow(() -> new IllegalStateException("A setting is no key: " + key));
   }
 
-  /// The settings by key, with the defaults of this installation.
+  /// Returns the settings by key, using the defaults that apply to this installation.
   private Map<String, Setting> effective(Loaded loaded) {
     Store store = broker.administration().store();
     Map<String, Setting> settings = byKey(loaded);
@@ -293,7 +295,8 @@ public final class LiveConfiguration implements RunningConfiguration {
     return origin(wanted, key).isPresent();
   }
 
-  /// Where a key or one of its subkeys was set, or empty.
+  /// Returns where a setting or one of its nested settings was set, or empty if all have their
+  /// defaults.
   private static Optional<Origin> origin(Loaded loaded, String key) {
     String prefix = key + ".";
     return loaded.settings().stream()
@@ -307,13 +310,13 @@ public final class LiveConfiguration implements RunningConfiguration {
         .findFirst();
   }
 
-  /// Where the rules are set in the file or in a source that overrides it; null: nowhere, so the
-  /// API may set them.
+  /// Returns where the access rules are set: in the file, or in a source that overrides the file.
+  /// Returns null if they are not configured, in which case the API may set them.
   public static @Nullable String rulesOrigin(Loaded loaded) {
     return origin(loaded, RULES).map(Origin::toString).orElse(null);
   }
 
-  /// The same for rules that rewrite topics.
+  /// Like [#rulesOrigin], but for the topic rewrite rules.
   public static @Nullable String rewriteOrigin(Loaded loaded) {
     return origin(loaded, REWRITE).map(Origin::toString).orElse(null);
   }
@@ -326,7 +329,8 @@ public final class LiveConfiguration implements RunningConfiguration {
     Plan plan = plan(wanted, stored(schema, isShared(), revision, values), () -> {});
     Store store = broker.administration().store();
     if (store.isShared()) {
-      // Not the plan's changes: a value that equals the default changes nothing, but is stored.
+      // Compare the stored values instead of using the plan's changes: a value that equals the
+      // default is not a change, but is still stored.
       Map<String, JsonNode> before = stored(schema, store, keyring).values();
       for (Map.Entry<String, JsonNode> entry : values.entrySet()) {
         if (!entry.getValue().equals(before.get(entry.getKey()))) {
@@ -342,7 +346,7 @@ public final class LiveConfiguration implements RunningConfiguration {
     return plan;
   }
 
-  /// The values that the API has set.
+  /// Returns the values set through the API.
   public static Stored stored(ConfigurationSchema schema, Store store, Keyring keyring) {
     ConfigurationRevision newest = Revisions.newest(store.documents().all(Revisions.COLLECTION));
     return newest == null || newest.values() == null
@@ -357,7 +361,8 @@ public final class LiveConfiguration implements RunningConfiguration {
                     (unused, value) -> keyring.decrypt(value, store.documents()::all)));
   }
 
-  /// The keys that the API has set, and that are not among the stored values.
+  /// Returns the keys that were set through the API, but are ignored and therefore missing from
+  /// `stored`.
   public static List<String> leftOut(Stored stored, Store store) {
     ConfigurationRevision newest = Revisions.newest(store.documents().all(Revisions.COLLECTION));
     Set<String> inEffect = stored.values().keySet();
@@ -369,7 +374,8 @@ public final class LiveConfiguration implements RunningConfiguration {
             .toList();
   }
 
-  /// A cluster ignores values for a single machine, which a node may have from before it joined.
+  /// In a cluster, omits machine-specific values, which a node may still have from before it
+  /// joined.
   private static Stored stored(
       ConfigurationSchema schema, boolean isShared, long revision, Map<String, JsonNode> values) {
     Map<String, JsonNode> inEffect = new HashMap<>(new SettingSecrets(schema).usable(values));
@@ -383,7 +389,8 @@ public final class LiveConfiguration implements RunningConfiguration {
   public synchronized Plan reload() throws ConfigRejectedException {
     Loaded fromFile;
     try {
-      // At its next start, the node checks the file before it can read the API's values.
+      // Validate the file on its own, because at its next start the node must do so before it can
+      // read the values set through the API.
       fromFile = start.again(Stored.NONE);
     } catch (InvalidConfiguration e) {
       throw new ConfigRejectedException(e);
@@ -394,7 +401,8 @@ public final class LiveConfiguration implements RunningConfiguration {
         () -> parts.tenantMembers().record(configuration()));
   }
 
-  /// Does not set the limits of the store: the node that made the change has done that for all.
+  /// Does not set the store's limits, because the node that made the change has already set them
+  /// for the whole cluster.
   @Override
   public synchronized void follow() {
     Stored next = stored(schema, broker.administration().store(), keyring);
@@ -404,14 +412,14 @@ public final class LiveConfiguration implements RunningConfiguration {
     try {
       LOG.info("Revision {} of the configuration was made on another node", next.revision());
       change(wanted, wanted.withStored(next, parts.isolatedCopy().recordedTenants()), next);
-      parts.tenantMembers().record(wanted.configuration()); // a node of 1.1.0 records none
+      parts.tenantMembers().record(wanted.configuration()); // a 1.1.0 node does not record members
     } catch (IOException | InvalidConfiguration e) {
       LOG.warn(CONFIG_REJECTED_WARNING, next.revision(), e.getMessage());
       rejectionReason = e.getMessage();
     }
   }
 
-  /// @param sources has the contents of the file
+  /// @param sources the loaded configuration that supplies the contents of the file
   private Plan plan(Loaded sources, Stored next, Runnable afterChange)
       throws ConfigRejectedException {
     Loaded loaded;
@@ -467,8 +475,8 @@ public final class LiveConfiguration implements RunningConfiguration {
     if (wanted != base) {
       throw new IOException("somebody else changed the configuration at the same time; try again");
     }
-    // A new listener must not accept clients before it has its tenant, or on an isolated copy, the
-    // deny rules of the listener that it replaces.
+    // Hold clients back, because a new listener must not accept them before its tenant is set. On
+    // an isolated copy, it also needs the deny rules of the listener that it replaces.
     boolean holds =
         !broker.holdsClients()
             && (parts.isolatedCopy().isIsolated()
@@ -532,13 +540,14 @@ public final class LiveConfiguration implements RunningConfiguration {
     StoreLimits before = storeLimits(from);
     if (!limits.equals(before)) {
       Store store = broker.administration().store();
-      // In a cluster, the other limits of this node may not hold.
+      // In a cluster, apply only the changed limits, because this node's other limits may differ
+      // from the cluster's.
       StoreLimits next = store.isShared() ? store.limits().withChanges(before, limits) : limits;
       var unused = broker.administration().submit(new Command.SetLimits(next));
     }
   }
 
-  /// Logs a line for each key, and one for each list.
+  /// Logs one line for each changed setting, but only one line for each changed list.
   private void tell(List<ConfigurationChange> changes) {
     Set<String> lists = new LinkedHashSet<>();
     for (ConfigurationChange change : changes) {

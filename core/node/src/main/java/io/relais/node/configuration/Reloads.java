@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads the configuration file again, and remembers why the last attempt has failed.
+/// Reloads the configuration file, and remembers why the last attempt failed.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread that may block.
 public final class Reloads {
   private static final Logger LOG = LoggerFactory.getLogger(Reloads.class);
   private final RunningConfiguration running;
@@ -48,7 +48,7 @@ public final class Reloads {
     problem = reason;
   }
 
-  /// Why the last reload has failed, or null.
+  /// Returns why the last reload failed, or null if it did not fail.
   public @Nullable String problem() {
     return problem;
   }

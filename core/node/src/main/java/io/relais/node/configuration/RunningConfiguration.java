@@ -19,41 +19,45 @@ public interface RunningConfiguration {
   /// The newest configuration, including changes that need a restart.
   Configuration configuration();
 
-  /// What looks wrong about it.
+  /// Returns the warnings about the newest configuration.
   List<String> warnings();
 
-  /// Why this node cannot apply the values that the API has set on another node. Null: it can.
+  /// Returns why this node cannot apply the values that were set through the API on another node,
+  /// or null if it can.
   @Nullable String rejectionReason();
 
-  /// The limits of the store that the cluster does not have as this node wants; null: none.
+  /// Describes the store limits whose value in the cluster differs from this node's configuration,
+  /// or returns null if there are none.
   @Nullable String unappliedLimits();
 
-  /// All keys with their current values.
+  /// Returns all settings with their current values.
   ///
-  /// @param whole whether to show whole URLs of services that the API has set. They may contain
-  ///   secrets
+  /// @param whole whether to show the complete URLs of services that were set through the API.
+  ///   These URLs may contain secrets
   List<ConfigurationKey> keys(boolean whole);
 
-  /// Why the API cannot set a key to this value, as the end of a sentence that begins with the key.
+  /// Returns why the API cannot set a setting to this value, as the end of a sentence that begins
+  /// with the key.
   ///
-  /// @return null if it can, unless the key is set elsewhere
+  /// @return null if the API can set it. This does not check [#setElsewhere]
   @Nullable String problemWithSetting(String key, JsonNode value);
 
-  /// Whether an API key with the scope `configuration:write` may set this key.
+  /// Whether an API key with the `configuration:write` scope may change this setting.
   boolean isForScopes(String key);
 
-  /// A value that the API has set, without secrets.
+  /// Returns a value that was set through the API, with its secrets hidden.
   JsonNode shown(String key, JsonNode value);
 
-  /// Where a key, or an entry in its list, was set outside of the API.
+  /// Returns where a setting, or an entry in its list, was set outside the API.
   ///
-  /// @return null: nowhere
+  /// @return null if it was not set outside the API
   @Nullable String setElsewhere(String key);
 
-  /// Whether any source sets a key, even to its default.
+  /// Whether any source sets this setting explicitly, even to its default value.
   boolean isSet(String key);
 
-  /// Checks values that the API wants to set, together with the file of the last start or reload.
+  /// Validates values to be set through the API, together with the file as read at the last start
+  /// or reload.
   ///
   /// @param revision the number of the new revision
   /// @throws ConfigRejectedException with all errors
@@ -74,19 +78,20 @@ public interface RunningConfiguration {
 
     List<ConfigurationChange> changes();
 
-    /// Applies all changes that need no restart, or none.
+    /// Applies either all changes that need no restart, or none of them.
     ///
-    /// @throws IOException with the address or file that causes the problem
+    /// @throws IOException with a message that names the address or file at fault
     void apply() throws IOException;
   }
 
-  /// A configuration has errors.
+  /// Thrown if a configuration has errors.
   final class ConfigRejectedException extends Exception {
     private static final long serialVersionUID = 1;
 
     private final transient List<FieldError> errors;
 
-    /// @param errors with keys that the API has set, or places in the file
+    /// @param errors the errors, each of which names a setting set through the API or a location in
+    ///   the file
     public ConfigRejectedException(List<FieldError> errors) {
       super("The configuration cannot be used");
       this.errors = List.copyOf(errors);

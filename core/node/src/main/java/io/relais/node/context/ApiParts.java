@@ -6,7 +6,7 @@ import io.relais.rest.CatchUp;
 import io.relais.rest.NodeRpc;
 import io.relais.rest.http.Refusals;
 
-/// What the calls of the kernel and those of features share.
+/// The objects shared by the REST endpoints of the kernel and of features.
 public record ApiParts(
     AuditLog audit,
     NodeRpc questions,

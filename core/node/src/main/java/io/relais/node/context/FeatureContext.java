@@ -31,8 +31,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What a [Feature] gets from its node. A feature passes single parts to its logic, so that the
-/// tests of that logic need no node.
+/// Gives a [Feature] access to its node. A feature passes only individual parts on to its logic, so
+/// that the logic can be tested without a node.
 ///
 /// Owner: any thread.
 public final class FeatureContext {
@@ -74,7 +74,7 @@ public final class FeatureContext {
     return DocumentStore.of(broker());
   }
 
-  /// For documents with passwords, tokens or private keys.
+  /// Returns the storage for documents that contain passwords, tokens or private keys.
   public Secrets secrets() {
     return node.secrets();
   }
@@ -123,22 +123,24 @@ public final class FeatureContext {
     return features.limits();
   }
 
-  /// @param routes adds calls to the REST API, if the node serves it
+  /// @param routes adds endpoints to the REST API, if the node serves the API
   public void routes(Consumer<Operations> routes) {
     features.routes.add(routes);
   }
 
-  /// @param troubles what should have an alarm now. It is asked every second, and must not wait
+  /// @param troubles supplies the problems that should currently raise an alarm. It is polled every
+  ///   second, and must not block
   public void alarms(List<AlarmKind> kinds, Supplier<List<Trouble>> troubles) {
     features.alarms.add(new AlarmSource(kinds, troubles));
   }
 
-  /// @param metrics reports all current values when somebody reads them
+  /// @param metrics reports all current values whenever the metrics are read
   public void metrics(Consumer<Meters> metrics) {
     features.metrics.add(metrics);
   }
 
-  /// @param counts is asked every second, and must not wait
+  /// @param counts supplies the counters of the feature's limits. It is polled every second, and
+  ///   must not block
   public void limits(Supplier<List<LimitCount>> counts) {
     features.limits.add(counts);
   }
@@ -152,10 +154,10 @@ public final class FeatureContext {
     features.on(stage, action);
   }
 
-  /// Returns the feature of a factory, and starts it unless it is already running. A feature that
-  /// calls this method while it starts is closed before the feature that it requires.
+  /// Returns the feature that a factory creates, and starts it unless it is already running. A
+  /// feature that calls this method while it starts is closed before the feature that it requires.
   public <F extends Feature> F require(FeatureFactory<F> factory) throws IOException {
-    @SuppressWarnings("unchecked") // a factory of the same class has created it
+    @SuppressWarnings("unchecked") // the feature was created by a factory of the same class
     F feature = (F) byFactory.get(factory.getClass());
     if (feature == null) {
       feature = factory.start(this);

@@ -29,11 +29,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.PropertyNamingStrategies;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Collects the mistakes of a declaration, its difference, and the commands that would apply it.
+/// Collects the errors in a declaration, its differences from the stored state, and the commands
+/// that would apply it.
 ///
 /// Owner: one request.
 public final class ChangeSet {
-  /// Files write `client-id`, as the configuration does.
+  /// The mapper for declaration files, which use kebab case (`client-id`), as the configuration
+  /// does.
   static final JsonMapper FILES =
       Json.MAPPER
           .rebuild()
@@ -78,18 +80,20 @@ public final class ChangeSet {
     return allowsOrphans;
   }
 
-  /// Runs a check of the current section when all sections are planned, and have no mistakes.
+  /// Defers a check of the current section until all sections have been planned. The check runs
+  /// only if no section has errors.
   public void afterAllSections(Runnable check) {
     String name = section;
     finalChecks.add(() -> inSection(name, check));
   }
 
-  /// The new groups of each user that changes, or null if it is deleted. Its section fills it.
+  /// Maps each changed user to the user's new groups, or to null if the user is deleted. The
+  /// `users` section fills this map.
   public Map<String, @Nullable List<String>> changedUsers() {
     return changedUsers;
   }
 
-  /// Null: the access rules stay.
+  /// Returns the new access rules, or null if they do not change.
   public @Nullable List<Rule> changedRules() {
     return changedRules;
   }
@@ -107,7 +111,7 @@ public final class ChangeSet {
     collect(name, planning);
   }
 
-  /// Goes on after a wrong entry, so that all mistakes are found.
+  /// Plans each entry. Continues after an invalid entry, so that all errors are reported.
   public <T> void each(
       Map<String, JsonNode> entries, Class<T> type, BiConsumer<String, T> planning) {
     entries.forEach(
@@ -126,7 +130,8 @@ public final class ChangeSet {
     }
   }
 
-  /// An empty `username` or `scopes` would mean all of them.
+  /// Rejects null values, because an empty `username` or `scopes` field would mean all users or all
+  /// scopes.
   private static void requireValues(JsonNode json, String field) {
     if (json.isNull()) {
       throw ApiException.invalid(field, "has no value; give it one, or leave it out");
@@ -155,9 +160,10 @@ public final class ChangeSet {
     return inner.isEmpty() || inner.startsWith("[") ? outer + inner : outer + "." + inner;
   }
 
-  /// Notes how an entry changes. Null: it does not exist.
+  /// Records how an entry changes. A null `before` or `after` means that the entry does not exist
+  /// at that point.
   ///
-  /// @return whether it does
+  /// @return whether the entry changes
   public boolean differs(String name, @Nullable Object before, @Nullable Object after) {
     if (Objects.equals(before, after)) {
       return false;
@@ -192,7 +198,8 @@ public final class ChangeSet {
         .map(entry -> sign + entry.getValue());
   }
 
-  /// A line for each field and each item of a list, and how it may be shown.
+  /// Returns one line for each field and each list item. Each key is for comparison, and its value
+  /// is the text that is safe to display.
   private static Map<String, String> lines(@Nullable Object value) {
     Map<String, String> lines = new LinkedHashMap<>();
     JsonNode json = FILES.valueToTree(value);
@@ -214,7 +221,7 @@ public final class ChangeSet {
     return lines;
   }
 
-  /// @param command is made only if the changes are applied
+  /// @param command supplies the command. It is called only if the changes are applied
   public void add(Supplier<Command> command) {
     commands.add(command);
   }
@@ -224,12 +231,13 @@ public final class ChangeSet {
     commands.addAll(0, first.stream().<Supplier<Command>>map(command -> () -> command).toList());
   }
 
-  /// @param wrapper gets what stores all changes, and must run it once
+  /// @param wrapper receives the action that stores all changes, and must run it once
   public void around(Consumer<Runnable> wrapper) {
     aroundCommit.add(wrapper);
   }
 
-  /// Whether a section that comes earlier in the alphabet has noted this.
+  /// Whether another section has recorded this change. Only sections that come earlier in the
+  /// alphabet have been planned.
   public boolean has(String action, String otherSection, String name) {
     return changes.stream()
         .anyMatch(

@@ -8,18 +8,18 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// One section of a declaration, like `users`. Its methods change nothing, and throw
-/// [io.relais.runtime.problem.ApiException] if something is wrong.
+/// One section of a declaration, such as `users`. Its methods have no side effects on stored data,
+/// and throw [io.relais.runtime.problem.ApiException] for invalid input.
 public interface Declarable {
-  /// Stands for a stored secret, which stays as it is.
+  /// The placeholder for a stored secret that is to remain unchanged.
   String KEPT = Setting.SECRET;
 
   String section();
 
-  /// All that exists, written so that it applies without a difference.
+  /// Exports all existing entries, in a form that causes no changes when it is applied.
   Object export();
 
-  /// The entries of the section, by what identifies them.
+  /// Returns the entries of the section, keyed by their identifiers.
   default Map<String, JsonNode> entries(JsonNode section) {
     if (!section.isObject()) {
       throw ApiException.invalid("", "must have a name for each entry, like NAME: { ... }");
@@ -29,7 +29,8 @@ public interface Declarable {
     return all;
   }
 
-  /// @param removed entries that were declared before. Somebody may have deleted them since
+  /// @param removed the entries that were declared before but no longer are. Somebody may already
+  ///   have deleted them
   void plan(Map<String, JsonNode> declared, Set<String> removed, ChangeSet changes);
 
   static void requireAtMost(

@@ -25,15 +25,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Compares a declaration with what is stored, and applies the difference as one command. It
-/// remembers the names that were declared, because it removes no others.
+/// Compares a declaration with the stored state, and applies the difference as one command. It
+/// records the declared names, because it only removes entries that were previously declared.
 ///
-/// Owner: any thread that may wait. Of two that apply at the same time, the store refuses one.
+/// Owner: any thread that may block. If two declarations are applied concurrently, the store
+/// refuses one.
 public final class Declarations {
   private static final String COLLECTION = "declared";
   private static final String VERSION = "version";
 
-  private static final int COMMAND_BYTES_MAX = 8 << 20; // what an external log takes
+  private static final int COMMAND_BYTES_MAX = 8 << 20; // the most that an external log accepts
 
   private final DocumentStore store;
   private final Map<String, Declarable> sections = new TreeMap<>();
@@ -51,7 +52,8 @@ public final class Declarations {
     ObjectNode all = Json.MAPPER.createObjectNode();
     sections.forEach(
         (name, section) -> all.set(name, ChangeSet.FILES.valueToTree(section.export())));
-    // Without its empty list, the access rules would be missing from the declaration.
+    // Omit empty sections, except a declared empty list of access rules, which would otherwise be
+    // missing from the declaration.
     return all.remove(
         sections.keySet().stream()
             .filter(name -> all.get(name).isEmpty() && !isDeclared(store, name, ""))
@@ -61,7 +63,7 @@ public final class Declarations {
   /// A valid declaration that is not applied yet.
   public record Plan(Difference difference, Runnable apply) {}
 
-  /// @throws ApiException with all mistakes
+  /// @throws ApiException with all errors
   public Plan plan(ObjectNode declared, Caller caller, String address, boolean allowsOrphans) {
     if (!store.hasFormat(ClusterFormats.FOURTH)) {
       throw ApiException.conflict("Nothing can be declared: " + Store.NOT_FINALIZED);
@@ -89,7 +91,8 @@ public final class Declarations {
       throw ApiException.invalid(changes.errors);
     }
     changes.changes.forEach(change -> fresh.remove(change.section() + "/" + change.name()));
-    fresh.removeIf(id -> id.endsWith("]")); // parts of a list, whose change is noted as a whole
+    // list items, whose changes are recorded for the list as a whole
+    fresh.removeIf(id -> id.endsWith("]"));
     var difference =
         new Difference(
             changes.changes,

@@ -1,4 +1,4 @@
-/// Makes what is stored match a declaration, see docs/from-git.md.
+/// Makes the stored state match a declaration. See docs/from-git.md.
 @NullMarked
 package io.relais.node.declared;
 

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Turns what clients do into [Event]s.
+/// Converts client activity into [Event]s.
 ///
 /// Owner: any thread.
 final class EventFeeds implements ClientObserver {

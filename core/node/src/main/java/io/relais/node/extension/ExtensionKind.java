@@ -9,14 +9,14 @@ import io.relais.spi.Source;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/// What an extension is.
+/// The kind of an extension.
 public enum ExtensionKind {
   SINK(Sink.Settings.class),
   SOURCE(Source.Settings.class),
   AUTHENTICATOR(Authenticator.Settings.class),
   AUTHORIZER(Authorizer.Settings.class),
   INTERCEPTOR(Interceptor.Settings.class),
-  /// One that only Relais itself offers, like the store on disk.
+  /// An extension that only Relais itself provides, such as the disk store.
   OTHER(Record.class);
 
   final Class<?> settings;

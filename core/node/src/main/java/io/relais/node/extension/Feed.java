@@ -10,9 +10,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Passes messages or events to a listener, on a thread of its own. It slows nobody down.
+/// Passes messages or events to a listener on a dedicated thread, so that a slow listener never
+/// delays the producer.
 ///
-/// Owner: any thread. Limits: the bytes that wait. Beyond them, it drops and counts.
+/// Owner: any thread. Limits: the total bytes of queued items. Above the limit, new items are
+/// dropped and counted.
 final class Feed implements Broker.Listening {
   private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
   private static final Duration FINISHING = Duration.ofSeconds(5);
@@ -43,11 +45,11 @@ final class Feed implements Broker.Listening {
     }
   }
 
-  /// @param first runs before what was offered
+  /// @param first runs before any offered item
   void start(Runnable first) {
     Thread feedThread =
         Thread.ofPlatform().daemon().name("relais-subscription").unstarted(() -> run(first));
-    thread = feedThread; // before the listener can ask for it
+    thread = feedThread; // set before the listener can call methods that read it
     feedThread.start();
   }
 
@@ -76,12 +78,12 @@ final class Feed implements Broker.Listening {
       if (!isClosed()) {
         listener.run();
       }
-    } catch (Throwable e) { // also a failed assertion
+    } catch (Throwable e) { // includes failed assertions
       LOG.error("The listener of {} has failed", name, e);
     }
   }
 
-  /// Completes when the listener has handled all that waits now.
+  /// Returns a future that completes when the listener has handled all currently queued items.
   CompletableFuture<?> caughtUp(Thread waiter) {
     var done = new CompletableFuture<Boolean>();
     waiting.add(new Item(() -> done.complete(true), 0));
@@ -90,7 +92,7 @@ final class Feed implements Broker.Listening {
         : CompletableFuture.anyOf(done, closed);
   }
 
-  /// The node has stopped. The listener gets a few seconds for what waits.
+  /// Called when the node has stopped. Gives the listener a few seconds to handle the queued items.
   void finish() {
     waiting.add(END);
     Thread feedThread = thread;

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// An [Authenticator] as a source of users.
+/// Adapts a plugin's [Authenticator] to an authentication source.
 public record GuardedAuthenticator(
     String name,
     Authenticator authenticator,

@@ -9,7 +9,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// An [Authorizer] as a policy. It always answers later.
+/// Adapts a plugin's [Authorizer] to a policy. It always responds asynchronously.
 record GuardedAuthorizer(
     Authorizer authorizer,
     boolean isStable,

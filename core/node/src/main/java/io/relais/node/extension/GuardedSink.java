@@ -7,10 +7,10 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The [Sink] of a plugin. After a call that has thrown an unchecked exception or has not ended,
-/// the sink is closed and opened again, so it never gets two writes at once.
+/// Wraps a plugin's [Sink]. After a call throws an unchecked exception or times out, the sink is
+/// closed and reopened, so it never receives two concurrent writes.
 ///
-/// Owner: the thread of its follower.
+/// Owner: the thread of the sink's follower.
 final class GuardedSink implements Sink {
   record Settings(Sink.Settings settings, PluginGuard guard, Duration limit)
       implements Sink.Settings {
@@ -69,7 +69,7 @@ final class GuardedSink implements Sink {
         });
   }
 
-  /// Known after [#offset], which comes before the first batch.
+  /// The result is valid after [#offset] has been called, which happens before the first batch.
   @Override
   public boolean needsPoints() {
     return needsPoints;

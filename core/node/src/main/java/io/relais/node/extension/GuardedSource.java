@@ -3,7 +3,7 @@ package io.relais.node.extension;
 import io.relais.spi.Source;
 import java.io.IOException;
 
-/// The [Source] of a plugin. It runs on the thread of its connector, without a time limit.
+/// Wraps a plugin's [Source]. The source runs on its connector's thread, without a timeout.
 record GuardedSource(Source.Settings settings, PluginGuard guard) implements Source.Settings {
   @Override
   public String address() {
@@ -18,7 +18,7 @@ record GuardedSource(Source.Settings settings, PluginGuard guard) implements Sou
         settings.open().run(context);
       } catch (IOException | InterruptedException e) {
         throw e;
-      } catch (Throwable e) { // also a class that is missing, or a stack overflow
+      } catch (Throwable e) { // includes a missing class or a stack overflow
         throw guard.onThrown("run", e);
       }
     };

@@ -7,9 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// The threads for one method of one extension. It starts another one only if all are busy.
+/// The thread pool for one method of one extension. It starts a new thread only if all existing
+/// threads are busy.
 ///
-/// Owner: any thread. Limits: [#THREADS] calls run at once, and [#WAITING_MAX] wait.
+/// Owner: any thread. Limits: [#THREADS] concurrent calls, and [#WAITING_MAX] queued calls.
 final class HookThreads extends ThreadPoolExecutor {
   private static final int THREADS = 64;
   private static final int WAITING_MAX = 100_000;

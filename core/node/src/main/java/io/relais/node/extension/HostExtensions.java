@@ -7,10 +7,11 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// What a program that embeds a node gives it as objects, and not through the configuration. They
-/// count as the plugin [#NAME]. The program closes them.
+/// The objects that an embedding program passes to a node directly, instead of through the
+/// configuration. They are treated as a plugin named [#NAME]. The program is responsible for
+/// closing them.
 ///
-/// @param tls for the listeners with `tls.from-program`
+/// @param tls the TLS context for listeners with `tls.from-program`
 /// @param holdsClients whether clients, bridges and sources wait for
 ///   [io.relais.node.Node#admitClients]
 public record HostExtensions(

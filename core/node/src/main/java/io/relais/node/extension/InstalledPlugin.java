@@ -9,11 +9,12 @@ import org.jspecify.annotations.Nullable;
 
 /// A plugin that a node has found.
 ///
-/// @param plugin null: it stands for the program that embeds the node
-/// @param version from its manifest; null: that has none
-/// @param file its jar or folder; null: it is on the class path
-/// @param digest of its jars, to compare nodes; empty on the class path
-/// @param isBuiltIn whether it is a part of Relais, and so needs no [PluginGuard]
+/// @param plugin the plugin, or null if this record represents the program that embeds the node
+/// @param version the version from the plugin's manifest, or null if the manifest has none
+/// @param file the plugin's jar or folder, or null if the plugin is on the class path
+/// @param digest a checksum of the plugin's jars, for comparing nodes; empty if the plugin is on
+///   the class path
+/// @param isBuiltIn whether the plugin is part of Relais, and so needs no [PluginGuard]
 public record InstalledPlugin(
     @Nullable Plugin plugin,
     String name,

@@ -15,8 +15,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Passes a message through the [Interceptor]s whose filter matches it, one after the other. They
-/// see a delayed message with the topic that it will be published to.
+/// Passes a message through each [Interceptor] whose filter matches it, in order. For a delayed
+/// message, interceptors see the topic to which it will be published.
 record InterceptorChain(List<Link> links, Duration limit, Supplier<NodeBroker> broker)
     implements Interception {
   record Link(Interceptor interceptor, String filter, PluginGuard guard) {}
@@ -65,7 +65,7 @@ record InterceptorChain(List<Link> links, Duration limit, Supplier<NodeBroker> b
                     new Refused(
                         ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR,
                         Remote.oneLine(String.valueOf(failure.getMessage()))));
-              } else { // the exception is not for the client
+              } else { // do not reveal the exception to the client
                 callback.accept(new Failed("the plugin %s failed".formatted(link.guard.name())));
               }
             });

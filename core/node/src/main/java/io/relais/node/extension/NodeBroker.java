@@ -36,10 +36,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// A node as plugins and the program that embeds it can use it.
+/// The interface through which plugins and an embedding program use a node.
 ///
-/// Owner: any thread that may wait. Limits: an eighth of the node's memory for each [Feed], and for
-/// the messages on their way.
+/// Owner: any thread that may block. Limits: an eighth of the node's memory for each [Feed], and an
+/// eighth for messages in flight.
 public final class NodeBroker implements Broker {
   private static final Logger LOG = LoggerFactory.getLogger(NodeBroker.class);
   private static final long ANSWER_SECONDS = 30;
@@ -65,7 +65,7 @@ public final class NodeBroker implements Broker {
           (afterClose, unused) -> afterClose.run());
   private volatile boolean isClosed;
 
-  /// Create it before the first listener opens.
+  /// Must be created before the first listener opens.
   public NodeBroker(io.relais.broker.Broker of, IntSupplier payloadBytesMax, long memoryBytes) {
     broker = of.administration();
     this.payloadBytesMax = payloadBytesMax;
@@ -99,7 +99,8 @@ public final class NodeBroker implements Broker {
       room.release(bytes);
       throw e;
     }
-    // What the caller appends must not run on an event loop.
+    // Complete on another thread, because stages that the caller attaches must not run on an event
+    // loop.
     return answer
         .whenComplete((level, failure) -> room.release(bytes))
         .handleAsync(
@@ -131,15 +132,16 @@ public final class NodeBroker implements Broker {
     return broker.store().logTimeMillis();
   }
 
-  /// Reads the first retained messages before it returns, so that what the caller publishes next
-  /// does not come twice.
+  /// Reads the first page of retained messages before returning, so that a message that the caller
+  /// publishes next is not delivered twice.
   @Override
   public Listening subscribe(String filter, Consumer<Message> listener) {
     Feed feed = tap(filter, false, listener);
     try {
       await(ask(broker.messages()::afterAllKnow));
       var first =
-          new AtomicReference<>(retained(filter, null)); // so that its thread does not keep it
+          // so that the feed's thread does not keep the page in memory
+          new AtomicReference<>(retained(filter, null));
       feed.start(() -> passRetained(filter, first.getAndSet(null), feed, listener));
     } catch (RuntimeException e) {
       feed.close();
@@ -148,7 +150,7 @@ public final class NodeBroker implements Broker {
     return feed;
   }
 
-  /// Gets only what is published on this node from now on.
+  /// Subscribes only to messages that are published on this node from now on.
   public void onPublished(String filter, Consumer<Message> listener) {
     tap(filter, true, listener).start(() -> {});
   }
@@ -253,10 +255,10 @@ public final class NodeBroker implements Broker {
     return await(ask(() -> broker.clients().disconnect(clientId, true)));
   }
 
-  /// Waits until the messages that have arrived are through the loops and the store, and then until
-  /// the listeners have handled them.
+  /// Waits until the messages received so far have passed through the loops and the store, and then
+  /// until the listeners have handled them.
   ///
-  /// @return false if the time is over before
+  /// @return false if the timeout expires first
   public boolean awaitListeners(Duration limit) throws InterruptedException {
     Thread waiter = Thread.currentThread();
     CompletableFuture<?> done =
@@ -275,8 +277,9 @@ public final class NodeBroker implements Broker {
     }
   }
 
-  /// A broker that stops may never answer.
-  @SuppressWarnings("CollectionUndefinedEquality") // identity is meant
+  /// Submits a request and tracks it, so that [#close] can fail it. A broker that is stopping may
+  /// never respond.
+  @SuppressWarnings("CollectionUndefinedEquality") // comparison by identity is intended
   private <T> CompletableFuture<T> ask(Supplier<CompletableFuture<T>> request) {
     requireRunning();
     CompletableFuture<T> answer;
@@ -315,7 +318,7 @@ public final class NodeBroker implements Broker {
     }
   }
 
-  /// Gives the messages that are on their way a few seconds, before the broker stops.
+  /// Gives in-flight messages a few seconds to complete before the broker stops.
   public void awaitPublished() {
     try {
       if (room.tryAcquire(bytesMax, 5, TimeUnit.SECONDS)) {
@@ -338,7 +341,7 @@ public final class NodeBroker implements Broker {
     feeds.forEach(Feed::finish);
   }
 
-  /// Whether a listener calls this.
+  /// Whether the current thread is a listener's thread.
   public boolean isInListener() {
     return feeds.stream().anyMatch(Feed::isCalling);
   }

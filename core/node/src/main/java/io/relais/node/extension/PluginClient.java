@@ -21,7 +21,7 @@ final class PluginClient implements io.relais.spi.Client {
   private static final int PROPERTIES_MAX = 64;
   private static final int CHARACTERS_MAX = 8_192;
 
-  /// What stays with a connection. It is equal only to itself.
+  /// The state that is attached to a connection. It is compared by identity.
   static final class Attachment {
     private final Connect connect;
     private final int characters;
@@ -68,7 +68,8 @@ final class PluginClient implements io.relais.spi.Client {
             : new Attachment(Connect.PLAIN, 0);
   }
 
-  /// Of the texts that the client has chosen.
+  /// Returns the total length of the strings that the client chose: its ID, username and user
+  /// properties.
   int characters() {
     return attachment.characters + clientId().length() + String.valueOf(username()).length();
   }

@@ -25,8 +25,9 @@ import java.util.zip.CheckedInputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Loads the plugins in a folder. Each jar has a class loader of its own, and so has each folder of
-/// jars. Of Relais, they see only [#SHARED], so their libraries cannot clash with ours.
+/// Loads the plugins in a folder. Each jar, and each subfolder of jars, gets its own class loader.
+/// Plugins see only the [#SHARED] packages of Relais, so their libraries cannot clash with those of
+/// Relais.
 final class PluginFolder {
   private static final Logger LOG = LoggerFactory.getLogger(PluginFolder.class);
   private static final List<String> SHARED =
@@ -34,7 +35,7 @@ final class PluginFolder {
 
   private PluginFolder() {}
 
-  /// @throws IOException with the file that causes the problem
+  /// @throws IOException with a message that names the file at fault
   static List<InstalledPlugin> load(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       throw new IOException(folder.toAbsolutePath().normalize() + " is not a folder");
@@ -109,11 +110,12 @@ final class PluginFolder {
     return found;
   }
 
-  /// `DriverManager` looks for drivers only once, with the class loader of its first caller.
+  /// Registers the plugin's JDBC drivers, because `DriverManager` searches for drivers only once,
+  /// with the class loader of its first caller.
   private static void registerDrivers(URLClassLoader loader) throws IOException {
     for (URL list : Collections.list(loader.findResources("META-INF/services/java.sql.Driver"))) {
       URLConnection file = list.openConnection();
-      file.setUseCaches(false); // or the jar stays open
+      file.setUseCaches(false); // otherwise the jar stays open
       try (InputStream in = file.getInputStream()) {
         for (String name :
             new String(in.readAllBytes(), UTF_8)
@@ -123,13 +125,13 @@ final class PluginFolder {
                 .toList()) {
           Class.forName(name.strip(), true, loader);
         }
-      } catch (ClassNotFoundException | LinkageError e) { // the plugin may not need that one
+      } catch (ClassNotFoundException | LinkageError e) { // the plugin may not need this driver
         LOG.warn("A JDBC driver in {} cannot be loaded: {}", loader.getName(), e.toString());
       }
     }
   }
 
-  /// The JDK and [#SHARED].
+  /// A class loader that exposes only the JDK and the [#SHARED] packages.
   private static final class SharedClasses extends ClassLoader {
     SharedClasses() {
       super("relais-spi", getPlatformClassLoader());

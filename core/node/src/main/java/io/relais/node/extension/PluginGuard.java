@@ -25,21 +25,23 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the code of one plugin on threads of its own, with a time limit, and counts what goes
-/// wrong. So no event loop ever runs it, or waits for it. Each method of each extension has its own
-/// threads, so a slow one holds up no other.
+/// Runs the code of one plugin on dedicated threads with a timeout, and counts failures. An event
+/// loop therefore never runs plugin code or waits for it. Each method of each extension has its own
+/// thread pool, so a slow method does not delay the others.
 ///
-/// Owner: any thread. Limits: those of [HookThreads]. The time limit includes the wait.
+/// Owner: any thread. Limits: those of [HookThreads]. The timeout includes the time that a call is
+/// queued.
 public final class PluginGuard implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PluginGuard.class);
   private static final Duration BETWEEN_WARNINGS = Duration.ofSeconds(10);
 
   private static final Duration CLOSING = Duration.ofSeconds(5);
 
-  /// For what no client waits for: opening an extension, and the calls of a sink.
+  /// The timeout for calls that no client is waiting for: opening an extension, and the calls to a
+  /// sink.
   static final Duration SLOW_CALLS = Duration.ofMinutes(1);
 
-  /// The plugin has thrown an exception, or has not answered. The message names it.
+  /// Signals that the plugin threw an exception or did not respond. The message names the plugin.
   static final class Failure extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -69,11 +71,12 @@ public final class PluginGuard implements AutoCloseable {
     timer.setRemoveOnCancelPolicy(true);
   }
 
-  /// Does not wait.
+  /// Calls plugin code without blocking.
   ///
-  /// @param operation for messages, like `mayPublish`
-  /// @param expected an exception that is an answer of the plugin, and no failure
-  /// @return fails with that, or with [Failure]
+  /// @param operation the name to use in messages, such as `mayPublish`
+  /// @param expected an exception type that counts as a normal response of the plugin, not as a
+  ///   failure
+  /// @return a future with the result. It may fail with an `expected` exception or with [Failure]
   <T> CompletableFuture<T> call(
       Object extension,
       String operation,
@@ -132,16 +135,18 @@ public final class PluginGuard implements AutoCloseable {
     Thread.currentThread().setContextClassLoader(loader);
     try {
       answer.complete(Objects.requireNonNull(code.call(), "it returned null"));
-    } catch (Throwable e) { // also a class that is missing, or a stack overflow
+    } catch (Throwable e) { // includes a missing class or a stack overflow
       if (!answer.isDone()) {
         answer.completeExceptionally(expected.isInstance(e) ? e : onThrown(operation, e));
       }
     }
   }
 
-  /// Waits for a call. If this thread is interrupted, so is the call.
+  /// Calls plugin code and waits for the result. If this thread is interrupted, the call is
+  /// interrupted too.
   ///
-  /// @throws IOException that of the code, which is not counted, or a [Failure]
+  /// @throws IOException a [Failure], or the plugin's own `IOException`, which is not counted as a
+  ///   failure
   <T> T await(String operation, Duration limit, Callable<T> code)
       throws IOException, InterruptedException {
     CompletableFuture<T> answer = call(this, operation, limit, code, IOException.class);
@@ -154,7 +159,8 @@ public final class PluginGuard implements AutoCloseable {
     }
   }
 
-  /// Asks for a text that a record of settings has at hand.
+  /// Gets a string that a plugin's settings record can return immediately. Runs on the calling
+  /// thread.
   String describe(String operation, Supplier<String> code) {
     try {
       return String.valueOf(code.get());
@@ -163,9 +169,9 @@ public final class PluginGuard implements AutoCloseable {
     }
   }
 
-  /// Closes an extension, and waits a few seconds for that.
+  /// Closes an extension, and waits up to a few seconds for it to close.
   void close(AutoCloseable extension) {
-    boolean wasInterrupted = Thread.interrupted(); // that is how a sink is stopped
+    boolean wasInterrupted = Thread.interrupted(); // a sink is stopped by an interrupt
     try {
       await(
           "close",
@@ -184,7 +190,7 @@ public final class PluginGuard implements AutoCloseable {
     }
   }
 
-  /// Counts an exception of the plugin.
+  /// Records an exception that the plugin threw.
   Failure onThrown(String operation, Throwable thrown) {
     return note(failures, "%s threw %s".formatted(operation, thrown), thrown);
   }
@@ -220,14 +226,15 @@ public final class PluginGuard implements AutoCloseable {
     return lastError;
   }
 
-  /// Interrupts the calls that run. One that ignores this keeps its thread, which is a daemon.
+  /// Interrupts running calls. A call that ignores the interrupt keeps its thread, which is a
+  /// daemon thread.
   @Override
   public void close() {
     timer.shutdownNow();
     boolean wasInterrupted = Thread.currentThread().isInterrupted();
     threads.values().forEach(HookThreads::shutdownNow);
     if (!wasInterrupted) {
-      var unused = Thread.interrupted(); // the caller can be one of these threads
+      var unused = Thread.interrupted(); // the caller may be one of the interrupted threads
     }
   }
 }

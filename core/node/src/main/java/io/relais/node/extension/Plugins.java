@@ -21,9 +21,9 @@ public final class Plugins {
     this.all = all;
   }
 
-  /// Those that the class loader of Relais finds.
+  /// Returns the plugins that the class loader of Relais finds.
   ///
-  /// @throws IllegalArgumentException if two of them clash
+  /// @throws IllegalArgumentException if two plugins clash
   public static Plugins onClassPath() {
     Plugins found = NONE;
     for (Plugin plugin : ServiceLoader.load(Plugin.class, Plugins.class.getClassLoader())) {
@@ -32,15 +32,15 @@ public final class Plugins {
     return found;
   }
 
-  /// @throws IllegalArgumentException if it clashes with one of these
+  /// @throws IllegalArgumentException if the plugin clashes with an existing plugin
   public Plugins with(Plugin plugin) {
     return with(InstalledPlugin.of(plugin, null, ""));
   }
 
-  /// Adds those in a folder, see [PluginFolder].
+  /// Adds the plugins in a folder. See [PluginFolder].
   ///
-  /// @throws IOException with the file that causes the problem
-  /// @throws IllegalArgumentException if two of them clash
+  /// @throws IOException with a message that names the file at fault
+  /// @throws IllegalArgumentException if two plugins clash
   public Plugins withFolder(Path folder) throws IOException {
     Plugins found = this;
     for (InstalledPlugin plugin : PluginFolder.load(folder)) {
@@ -90,7 +90,7 @@ public final class Plugins {
     return all;
   }
 
-  /// Those whose settings implement an interface.
+  /// Returns the extensions whose settings record implements the interface `point`.
   public List<Extension> extensions(Class<?> point) {
     return all.stream()
         .flatMap(plugin -> plugin.extensions().stream())
@@ -98,7 +98,7 @@ public final class Plugins {
         .toList();
   }
 
-  /// The plugin that offers these settings.
+  /// Returns the plugin that provides this settings class.
   public InstalledPlugin ownerOf(Class<?> settings) {
     return all.stream()
         .filter(
@@ -109,9 +109,10 @@ public final class Plugins {
         .orElseThrow(() -> new IllegalStateException("No plugin offers " + settings));
   }
 
-  /// Creates the extension that implements an interface and has no keys.
+  /// Creates the extension that implements the interface `point`. The extension must have no
+  /// settings.
   ///
-  /// @param missing what to say if there is none
+  /// @param missing the error message to use if there is no such extension
   public <T> T require(Class<T> point, String missing) throws IOException {
     List<Extension> found = extensions(point);
     if (found.isEmpty()) {

@@ -33,7 +33,7 @@ public final class RunningPlugins implements AutoCloseable {
 
   private volatile @Nullable NodeBroker broker;
 
-  /// @param limit for calls that a client waits for
+  /// @param limit the timeout for calls that a client is waiting for
   public RunningPlugins(Plugins plugins, HostExtensions host, Duration limit) {
     this.plugins = plugins;
     this.host = host;
@@ -50,7 +50,7 @@ public final class RunningPlugins implements AutoCloseable {
     }
   }
 
-  /// Gives the plugins their node.
+  /// Starts the plugins, and gives them access to the node.
   public void start(NodeBroker running) throws IOException {
     broker = running;
     for (InstalledPlugin installed : plugins.all()) {
@@ -77,7 +77,7 @@ public final class RunningPlugins implements AutoCloseable {
     return plugins;
   }
 
-  /// By name. Built-in plugins have none.
+  /// Returns the guards by plugin name. Built-in plugins have no guard.
   public Map<String, PluginGuard> guards() {
     return Collections.unmodifiableMap(guards);
   }
@@ -104,7 +104,7 @@ public final class RunningPlugins implements AutoCloseable {
     return isBuiltIn(settings) ? settings : new GuardedSource(settings, guardOf(settings));
   }
 
-  /// The caller must close it.
+  /// Opens an authenticator, which the caller must close.
   public GuardedAuthenticator open(String name, Authenticator.Settings settings)
       throws IOException {
     PluginGuard guard = guardOf(settings);
@@ -125,7 +125,7 @@ public final class RunningPlugins implements AutoCloseable {
         .toList();
   }
 
-  /// Opens them, and adds those of the host.
+  /// Opens the configured authorizers, and adds the authorizers of the embedding program.
   public List<NamedPolicy> openAuthorizers(Map<String, Authorizer.Settings> configured)
       throws IOException {
     List<NamedPolicy> all = new ArrayList<>();
@@ -148,9 +148,9 @@ public final class RunningPlugins implements AutoCloseable {
             authorizer, await(name, guard, authorizer::isStable), guard, limit, this::broker));
   }
 
-  /// Opens them, and adds those of the host.
+  /// Opens the configured interceptors, and adds the interceptors of the embedding program.
   ///
-  /// @return null if there are none
+  /// @return null if there are no interceptors
   public @Nullable Interception openInterceptors(Map<String, Interceptor.Settings> configured)
       throws IOException {
     List<InterceptorChain.Link> links = new ArrayList<>();

@@ -1,4 +1,4 @@
-/// Finds plugins, and keeps the node safe from the code of other people's.
+/// Finds plugins, and protects the node from the code of third-party plugins.
 @NullMarked
 package io.relais.node.extension;
 

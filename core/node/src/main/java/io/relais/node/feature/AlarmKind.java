@@ -2,11 +2,11 @@ package io.relais.node.feature;
 
 import io.relais.api.AlarmSeverity;
 
-/// A kind of alarm. Alarms are checked once a second.
+/// A kind of alarm. Alarms are checked once per second.
 ///
-/// @param name in the API and in metrics
-/// @param raiseAfter how many checks in a row must be bad before it is raised
-/// @param clearAfter how many must be good before it is cleared
+/// @param name the name in the API and in metrics
+/// @param raiseAfter how many consecutive checks must fail before the alarm is raised
+/// @param clearAfter how many consecutive checks must pass before the alarm is cleared
 public record AlarmKind(String name, AlarmSeverity severity, int raiseAfter, int clearAfter) {
   public static AlarmKind warning(String name) {
     return new AlarmKind(name, AlarmSeverity.WARNING, 1, 1);
@@ -16,7 +16,7 @@ public record AlarmKind(String name, AlarmSeverity severity, int raiseAfter, int
     return new AlarmKind(name, AlarmSeverity.CRITICAL, 1, 1);
   }
 
-  /// A warning about another server, for which a short outage is no reason.
+  /// Creates a warning about another server. A short outage does not raise it.
   public static AlarmKind outage(String name) {
     return warning(name).after(10, 1);
   }

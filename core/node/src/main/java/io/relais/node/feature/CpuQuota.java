@@ -23,7 +23,8 @@ final class CpuQuota {
         String[] fields = line.split(":", 3); // hierarchy ID, controllers, path
         if (fields.length == 3 && fields[1].matches("|(.*,)?cpu(,.*)?")) {
           Path mount = root.resolve(fields[1].isEmpty() ? "sys/fs/cgroup" : "sys/fs/cgroup/cpu");
-          // The limits of parents apply too, and a container may see its own group at the mount.
+          // The limits of parent cgroups apply too, and a container may see its own cgroup at the
+          // mount point.
           Path group = mount.resolve("." + fields[2]).normalize();
           for (; group != null && group.startsWith(mount); group = group.getParent()) {
             lowest = Math.min(lowest, limitOf(group));

@@ -16,10 +16,11 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// API calls for the messages that something cannot deliver.
+/// The REST endpoints for messages that a component, such as a sink, cannot deliver.
 ///
-/// @param kind its word in paths and messages, like `sink`
-/// @param byName gives null if there is none of this name
+/// @param kind the name of the component type in paths and messages, such as `sink`
+/// @param byName looks up a component's failures by its name, and returns null if there is no such
+///   component
 public record FailureEndpoints(
     String kind, NodeScope scope, Function<String, @Nullable Failures> byName) {
   private static final int SKIPS_MAX = 1_000_000;
@@ -35,7 +36,7 @@ public record FailureEndpoints(
         .handler(call -> toApi(failures(call).last()));
   }
 
-  /// The list, and the call that skips.
+  /// Adds the endpoint that lists failures, and the endpoint that skips a blocking message.
   public void addTo(Operations operations, AuditLog audit) {
     addListTo(operations);
     operations

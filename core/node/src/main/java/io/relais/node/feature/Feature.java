@@ -4,29 +4,30 @@ import io.relais.server.config.Configuration;
 import java.io.IOException;
 import java.util.List;
 
-/// A running service that the kernel does not know by name. It can also implement the interfaces of
-/// [io.relais.node.feature] through which the kernel asks for something. New keys are
+/// A running service that the kernel does not know by name. It can also implement the interfaces in
+/// [io.relais.node.feature], through which the kernel calls features. To add settings, use
 /// [io.relais.server.config.FeatureKeys].
 public interface Feature extends AutoCloseable {
-  /// Prepares a change of the configuration. Nothing changes yet, because another part may refuse.
+  /// Prepares a configuration change. It must not change anything yet, because another part of the
+  /// node may reject the change.
   ///
-  /// @return applies the change, and cannot fail
-  /// @throws IOException with the reason to refuse it
+  /// @return an action that applies the change, and cannot fail
+  /// @throws IOException with the reason for rejecting the change
   default Runnable reconfigure(Configuration next) throws IOException {
     return () -> {};
   }
 
-  /// Says which of its data a change of the configuration would delete or strand.
+  /// Returns warnings about this feature's data that a configuration change would delete or orphan.
   default List<String> dataWarnings(Configuration from, Configuration to) {
     return List.of();
   }
 
-  /// Called while the broker and its store still run.
+  /// Called while the broker and its store are still running.
   @Override
   default void close() {}
 
-  /// Whether it brings messages into the broker. Then its changes come after those of the other
-  /// features, so that a new data rule or webhook misses none of them.
+  /// Whether this feature publishes messages into the broker. If so, it is reconfigured after the
+  /// other features, so that a new data rule or webhook misses none of its messages.
   default boolean isSource() {
     return false;
   }

@@ -37,7 +37,7 @@ public final class Features {
     actions.add(new Action(stage, action));
   }
 
-  /// Each action runs once.
+  /// Runs the actions registered for this stage. Each action runs only once.
   public void enter(Stage stage) {
     for (Action entry : List.copyOf(actions)) {
       if (entry.stage == stage && actions.remove(entry)) {
@@ -59,7 +59,7 @@ public final class Features {
     Closeables.closeAll(running.reversed());
   }
 
-  /// The features that implement an interface.
+  /// Returns the features that implement the interface `role`.
   public <T> List<T> all(Class<T> role) {
     return running.stream().filter(role::isInstance).map(role::cast).toList();
   }

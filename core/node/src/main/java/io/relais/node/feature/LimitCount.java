@@ -1,8 +1,8 @@
 package io.relais.node.feature;
 
-/// How often a limit has made this node drop, skip or forget something. While that grows, there is
-/// an alarm.
+/// How often a limit has made this node drop, skip or forget something. An alarm is active while
+/// the count is growing.
 ///
-/// @param key of the configuration, or else a name from docs/limits.md
-/// @param effect what was lost, and what helps
+/// @param key the limit's configuration key, or else its name in docs/limits.md
+/// @param effect a description of what was lost, and of the remedy
 public record LimitCount(String key, long count, String effect) {}

@@ -7,17 +7,17 @@ import org.jspecify.annotations.Nullable;
 
 /// A feature that can tell operators more about a message.
 public interface MessageInspector {
-  /// A binary payload as JSON.
+  /// A binary payload, converted to JSON.
   record View(String json, String format) {}
 
   /// Owner: one thread.
   interface Viewer {
-    /// @return null if it cannot read the payload
+    /// @return null if the payload cannot be decoded
     @Nullable View view(Message message);
   }
 
   Viewer newViewer();
 
-  /// What the feature would do with a message on this topic.
+  /// Explains what the feature would do with a message on this topic.
   List<Explanation.Step> explain(String topic);
 }

@@ -2,15 +2,15 @@ package io.relais.node.feature;
 
 import java.util.stream.Stream;
 
-/// Takes the current values of metrics. One that is not reported again disappears.
+/// Receives the current values of metrics. A metric that is no longer reported disappears.
 public interface Meters {
   enum Type {
     COUNTER,
     GAUGE
   }
 
-  /// @param name with dots, without `relais.`
-  /// @param tags names and values in turn
+  /// @param name the dotted metric name, without the `relais.` prefix
+  /// @param tags alternating tag names and values
   void report(Type type, String name, String description, long value, String... tags);
 
   default void counter(String name, String description, long value, String... tags) {
@@ -21,7 +21,8 @@ public interface Meters {
     report(Type.GAUGE, name, description, value, tags);
   }
 
-  /// For the metrics of one thing among several, like `sink.points.written{sink=NAME}`.
+  /// Returns a view that prefixes and tags metrics for one of several instances, as in
+  /// `sink.points.written{sink=NAME}`.
   default Meters of(String kind, String which) {
     return (type, name, description, value, tags) ->
         report(

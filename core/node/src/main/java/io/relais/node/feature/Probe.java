@@ -5,10 +5,10 @@ import io.relais.runtime.Clock;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
-/// What the button Test tries.
+/// The check that the Test button runs.
 public interface Probe {
-  /// @return what has answered
-  /// @throws IOException with what is wrong
+  /// @return a description of what responded
+  /// @throws IOException with a description of the problem
   String run() throws IOException, InterruptedException;
 
   static SinkCheck timed(Clock clock, Probe probe) {

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// What the process uses of its heap and its processors.
+/// Measures the heap and CPU usage of the process.
 ///
 /// Owner: one thread.
 public final class ProcessLoad {
@@ -22,7 +22,7 @@ public final class ProcessLoad {
           .toList();
   private final OperatingSystemMXBean system =
       (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
-  private final Interval processorCounts; // counting them reads several files of the cgroup
+  private final Interval processorCounts; // counting processors reads several cgroup files
   private double processors;
   private long readNanos;
   private long cpuNanos = -1;
@@ -33,7 +33,8 @@ public final class ProcessLoad {
     this.processorCounts = new Interval(clock, Duration.ofMinutes(1));
   }
 
-  /// The runtime of a program that embeds a node may lack the module.
+  /// Whether the `jdk.management` module is present. The runtime of an embedding program may lack
+  /// it.
   public static boolean isMeasurable() {
     return ModuleLayer.boot().findModule("jdk.management").isPresent();
   }
@@ -48,7 +49,8 @@ public final class ProcessLoad {
     return (double) live;
   }
 
-  /// Since the last call; 0 at the first. The JDK's own figure would be since the call of anybody.
+  /// Returns the CPU usage since the previous call, or 0 on the first call. The JDK's own figure is
+  /// not used, because any caller in the process resets its interval.
   public double cpuPercent() {
     if (processorCounts.tryStart()) {
       processors = Math.min(system.getAvailableProcessors(), CpuQuota.processors(Path.of("/")));

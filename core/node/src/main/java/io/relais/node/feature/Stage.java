@@ -1,10 +1,11 @@
 package io.relais.node.feature;
 
-/// A moment in the life of a node, besides the start and the close of its features.
+/// A stage in the lifecycle of a node, other than the starting and closing of its features.
 public enum Stage {
-  /// The other nodes are linked, and the listeners open next. Features may publish from here on.
+  /// The links to the other nodes are up, and the listeners are about to open. Features may publish
+  /// from now on.
   OPENING,
-  /// The node is about to send its clients away.
+  /// The node is about to disconnect its clients.
   DRAINING,
   /// The broker has closed, and has published its last events.
   STOPPED

@@ -8,7 +8,7 @@ import io.relais.storage.State.RetainedPage;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Messages for a feature that is no client. See [Messages].
+/// Lets a feature receive and publish messages without being a client. See [Messages].
 public interface Taps {
   void tap(String filter, Tap tap);
 

@@ -3,10 +3,10 @@ package io.relais.node.feature;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Something that should raise an alarm, as long as it lasts.
+/// A problem that should raise an alarm for as long as it lasts.
 ///
-/// @param subject what it concerns; null: its kind has only one
-/// @param origin null unless a user has defined the condition
+/// @param subject what the problem concerns, or null if this kind of alarm has only one subject
+/// @param origin the user-defined condition that caused the problem, or null if there is none
 public record Trouble(
     AlarmKind kind,
     @Nullable String subject,
@@ -14,7 +14,8 @@ public record Trouble(
     double threshold,
     String message,
     @Nullable Origin origin) {
-  /// @param tags of the series; null: it is about the whole condition
+  /// @param tags the tags of the affected series, or null if the problem concerns the condition as
+  ///   a whole
   public record Origin(String rule, String condition, @Nullable SortedMap<String, String> tags) {}
 
   public Trouble(AlarmKind kind, @Nullable String subject, String message) {

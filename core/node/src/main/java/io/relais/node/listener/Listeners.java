@@ -35,10 +35,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The open listeners, which follow the configuration.
+/// Keeps the open listeners in line with the configuration.
 ///
-/// Owner: one thread at a time may change them, any thread may read them. Limits: those of the
-/// configuration.
+/// Owner: one thread at a time may change the listeners, and any thread may read them. Limits: set
+/// by the configuration.
 public final class Listeners {
   private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -54,10 +54,11 @@ public final class Listeners {
     }
   }
 
-  /// Only a node of a cluster starts it.
+  /// Runs [#followReadiness]. Only cluster nodes start this worker.
   public final Worker readiness = Worker.platform("readiness", this::followReadiness);
 
-  /// A result of [#clientAddress], and what it depends on. Other nodes request it continually.
+  /// A cached result of [#clientAddress], with the inputs that it depends on. Other nodes request
+  /// the address continually.
   private record ClientAddress(List<Open> listeners, Tenancy tenancy, String address) {}
 
   private final Interval errorLog;
@@ -80,9 +81,10 @@ public final class Listeners {
     return open.stream().map(Open::handle).toList();
   }
 
-  /// Opens or closes the ports of the listeners with `only-when-ready`. Any thread that may wait.
+  /// Opens or closes the ports of the listeners with `only-when-ready`. May be called from any
+  /// thread that may block.
   ///
-  /// @return when to call this again
+  /// @return the delay until the next call
   public synchronized Duration followReadiness() {
     boolean isReady = broker.administration().store().takesClients();
     Duration pause = Worker.UNTIL_WOKEN;
@@ -100,8 +102,9 @@ public final class Listeners {
     return pause;
   }
 
-  /// Where other nodes send their clients when they drain. Empty if there are only Unix sockets, or
-  /// if one address for all clients would lead some of them into another tenant.
+  /// Returns the address to which other nodes redirect their clients when they drain. It is empty
+  /// if there are only Unix sockets, or if a single address for all clients would put some of them
+  /// into another tenant.
   public String clientAddress(String node, ClusterConfiguration cluster) {
     List<Open> listeners = open;
     Tenancy tenancy = broker.administration().access().tenancy();
@@ -140,11 +143,12 @@ public final class Listeners {
         .findFirst();
   }
 
-  /// Opens, changes and closes listeners to match the configuration. A listener that stays the same
-  /// keeps its clients.
+  /// Opens, changes and closes listeners to match the configuration. An unchanged listener keeps
+  /// its clients.
   ///
   /// @param admin the configuration with which the admin listener was opened
-  /// @throws IOException with the listener and the problem. Then nothing has changed
+  /// @throws IOException with a message that names the listener and the problem. Nothing has
+  ///   changed in that case
   public void follow(Configuration configuration, Configuration admin) throws IOException {
 
     List<Wanted> desired = new ArrayList<>();
@@ -174,7 +178,7 @@ public final class Listeners {
       }
       for (int i = 0; i < next.length; i++) {
         if (next[i] == null) {
-          Listener.verify(desired.get(i).settings); // before it disconnects anybody
+          Listener.verify(desired.get(i).settings); // verify before disconnecting any clients
         }
       }
       for (Open old : left) {
@@ -206,8 +210,10 @@ public final class Listeners {
     readiness.wake();
   }
 
-  /// @param same true: find a listener with equal settings; false: find one that can get the new
-  ///   settings while it stays open
+  /// Removes a matching listener from `left` and returns it, or returns null if none matches.
+  ///
+  /// @param same true to match a listener with equal settings, false to match a listener that can
+  ///   take the new settings without being reopened
   private static @Nullable Open takeFrom(List<Open> left, Wanted desired, boolean same) {
     for (Open candidate : left) {
       boolean fits =

@@ -19,7 +19,7 @@ public final class OwnAddresses {
 
   private OwnAddresses() {}
 
-  /// Private addresses come first.
+  /// Returns the addresses, with private addresses first.
   public static List<InetAddress> list() throws SocketException {
     List<InetAddress> addresses = new ArrayList<>();
     for (NetworkInterface networkInterface :

@@ -48,7 +48,8 @@ public final class PortAdvice {
 
   private String clusterNote = "";
 
-  /// @return the failure itself if no port in use has caused it
+  /// @return an exception with advice added, or the unchanged failure if it was not caused by a
+  ///   port in use
   public static IOException addTo(IOException failure, Loaded loaded, boolean hasAdmin) {
     if (!isBindFailure(failure)) {
       return failure;
@@ -118,7 +119,7 @@ public final class PortAdvice {
         });
   }
 
-  /// @return 0 if there is none, which lets the system choose
+  /// @return a free port, or 0 if none was found, which lets the system choose
   private static int freePortAbove(HostPort address, Set<Integer> reserved) {
     return IntStream.rangeClosed(Math.max(address.port() + 1, PORT_MIN), PORT_MAX)
         .filter(port -> !reserved.contains(port))
@@ -127,7 +128,8 @@ public final class PortAdvice {
         .orElse(0);
   }
 
-  /// The other nodes must learn the new port, so `cluster.bind` alone is not enough.
+  /// Suggests changes for a new cluster port. The other nodes must learn the port, so changing
+  /// `cluster.bind` alone is not enough.
   private void changeCluster(ClusterConfiguration cluster, int port, int free) {
     HostPort bind = cluster.bind();
     if (bind != null) {
@@ -159,7 +161,8 @@ public final class PortAdvice {
     return new HostPort(address.host(), port);
   }
 
-  /// The settings come last in a line, so that no punctuation is copied with them.
+  /// Builds the advice. Settings are placed at the end of a line, so that users do not copy
+  /// punctuation with them.
   private String text(boolean isEmbedded) {
     String ports = busy.stream().map(String::valueOf).collect(joining(", "));
     return "%s in use, probably by %s. Stop that program, or use %s%s.%s To change the configuration, %s"
@@ -178,7 +181,8 @@ public final class PortAdvice {
         : "another Relais, perhaps a service";
   }
 
-  /// Without `-p`, these commands would reach the program that has the old port.
+  /// Returns a reminder to pass `-p` to `relais sub` and `relais pub`, which would otherwise reach
+  /// the program on the old port.
   private String clientNote() {
     List<ListenerConfiguration> listeners = configuration.listeners();
     return IntStream.range(0, listeners.size())
@@ -201,7 +205,8 @@ public final class PortAdvice {
             .collect(joining());
   }
 
-  /// `--listen` would drop the other listeners, and the TLS settings of a file.
+  /// Suggests `--set` options, because `--listen` would drop the other listeners and the TLS
+  /// settings in the configuration file.
   private String options() {
     return "add these options: "
         + changes.entrySet().stream()

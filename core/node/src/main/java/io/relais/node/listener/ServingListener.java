@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An open listener.
 ///
-/// @param address with the actual port, even if port 0 was configured
+/// @param address the bound address, with the actual port even if port 0 was configured
 /// @param connections the number of open connections
 public record ServingListener(
     ListenerConfiguration listener,

@@ -8,13 +8,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
-/// What a backup says about the secrets in it.
+/// A backup's metadata about the secrets that it contains.
 ///
-/// @param namesByKey the secrets that need a key from outside the store, by the ID of that key
-/// @param keys those of the node, encrypted with a passphrase; null: it has none
+/// @param namesByKey the names of the secrets that need a key from outside the store, grouped by
+///   key ID
+/// @param keys the node's encryption keys, encrypted with a passphrase, or null if the backup has
+///   no passphrase
 public record BackupSecrets(
     Map<String, List<String>> namesByKey, String salt, @Nullable String keys) {
-  /// Of a backup from before 1.1.0.
+  /// The value for a backup created before 1.1.0.
   public static final BackupSecrets NONE = new BackupSecrets(Map.of(), "", null);
 
   static BackupSecrets of(
@@ -45,7 +47,7 @@ public record BackupSecrets(
     return lines.lines().toList();
   }
 
-  /// The part of [#namesByKey] that these keys do not decrypt.
+  /// Returns the entries of [#namesByKey] that cannot be decrypted with the `known` keys.
   public Map<String, List<String>> missingWith(List<String> known) {
     Map<String, List<String>> missing = new TreeMap<>(namesByKey);
     known.forEach(text -> missing.remove(new EncryptionKey(text).id));

@@ -6,28 +6,31 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The document that says which key encrypts new secrets.
+/// The document that records which key encrypts new secrets.
 ///
-/// @param id null: there has been no secret yet
-/// @param key the key itself, if its place is the store
+/// @param id the key's ID, or null if no secret has been stored yet
+/// @param key the key itself, if it is kept in the store
 record CurrentKey(Place place, @Nullable String id, @Nullable String key) {
   static final String COLLECTION = "secrets";
   static final String ID = "key";
 
-  /// That of a new installation. Its text is written out, so that a start need not load Jackson.
+  /// The document of a new installation. `FIRST_TEXT` is its JSON as a literal, so that startup
+  /// need not load Jackson.
   static final CurrentKey FIRST = new CurrentKey(Place.OUTSIDE, null, null);
 
   static final String FIRST_TEXT = "{\"place\":\"OUTSIDE\",\"id\":null,\"key\":null}";
 
   enum Place {
-    /// So backups and exports are whole by themselves.
+    /// The key is in the store, so backups and exports are self-contained.
     STORE,
-    /// The files of the store may still have an earlier key, or plain secrets.
+    /// The key was moved out of the store, but the store's files may still contain an earlier key
+    /// or plaintext secrets.
     MOVED_OUTSIDE,
     OUTSIDE
   }
 
-  /// An installation from before 1.1.0 has no such document.
+  /// Reads the document. An installation from before 1.1.0 has none, and defaults to keeping the
+  /// key in the store.
   static CurrentKey in(Function<String, NavigableMap<String, String>> collections) {
     String text = collections.apply(COLLECTION).get(ID);
     if (FIRST_TEXT.equals(text)) {

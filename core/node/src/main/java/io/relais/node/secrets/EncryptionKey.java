@@ -18,7 +18,7 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// A key for AES-256-GCM, derived from a random text. What it encrypts is written as
+/// An AES-256-GCM key, derived from a random string. Encrypted values have the form
 /// `$aes-gcm$ID$BASE64`, with the nonce before the ciphertext.
 ///
 /// Owner: immutable.
@@ -74,7 +74,7 @@ final class EncryptionKey {
     }
   }
 
-  /// The ID of the key that has encrypted a value; null: it is plain.
+  /// Returns the ID of the key that encrypted a value, or null if the value is plaintext.
   static @Nullable String idIn(String value) {
     Matcher parts = SecretFields.ENCRYPTED.matcher(value);
     return parts.matches() ? parts.group(1) : null;
@@ -92,7 +92,8 @@ final class EncryptionKey {
     }
   }
 
-  /// @return the value itself if it is of another key, or was changed
+  /// @return the plaintext, or `value` unchanged if it was encrypted with another key or has been
+  ///   modified
   String decrypt(String value) {
     try {
       byte[] both = Base64.getUrlDecoder().decode(value.substring(value.lastIndexOf('$') + 1));
@@ -100,7 +101,7 @@ final class EncryptionKey {
           cipher(Cipher.DECRYPT_MODE, both).doFinal(both, NONCE_BYTES, both.length - NONCE_BYTES),
           UTF_8);
     } catch (GeneralSecurityException | IllegalArgumentException e) {
-      return value; // it counts as missing
+      return value; // the secret counts as missing
     }
   }
 

@@ -1,11 +1,12 @@
 package io.relais.node.secrets;
 
-/// Gives the other nodes the keys of this one, and takes theirs. Any thread that may wait.
+/// Sends this node's encryption keys to the other nodes, and receives theirs. May be called from
+/// any thread that may block.
 public interface KeyExchange {
-  /// Of a single node.
+  /// The exchange for a single node, which does nothing.
   KeyExchange NONE = () -> Reach.ALL;
 
-  /// How many of the nodes have the keys of this one now.
+  /// How many nodes have this node's keys after the exchange.
   enum Reach {
     MINORITY,
     MAJORITY,

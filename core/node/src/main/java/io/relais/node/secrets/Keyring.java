@@ -18,13 +18,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The keys that this node has outside the store. It forgets none, because old backups need them.
+/// The encryption keys that this node keeps outside the store. Keys are never discarded, because
+/// old backups need them.
 ///
 /// Owner: any thread.
 public final class Keyring {
   private static final Logger LOG = LoggerFactory.getLogger(Keyring.class);
 
-  /// Keeps the keys that are not in the configuration.
+  /// Persists the keys that are not in the configuration.
   public interface Storage {
     void write(List<String> keys) throws IOException;
   }
@@ -40,8 +41,8 @@ public final class Keyring {
     stored.forEach(this::remember);
   }
 
-  /// @param data the data directory; null: the store is in memory
-  /// @throws IOException with the file that has no valid keys
+  /// @param data the data directory, or null if the store is in memory
+  /// @throws IOException with a message that names the file without valid keys
   public static Keyring open(SecretsConfiguration keys, @Nullable Path data) throws IOException {
     List<String> configured = keys.keys();
     if (data == null) {
@@ -55,7 +56,8 @@ public final class Keyring {
           List.of(),
           others -> write(file, Stream.concat(configured.stream(), others.stream()).toList()));
     }
-    // During a rolling restart, a configured key comes from the other nodes first.
+    // A configured key can also be in this file: during a rolling restart, it arrives from the
+    // other nodes before this node's configuration has it.
     List<String> unconfigured = stored.stream().filter(key -> !configured.contains(key)).toList();
     if (!unconfigured.equals(stored)) {
       write(file, unconfigured);
@@ -77,7 +79,7 @@ public final class Keyring {
     byId.put(key.id, key);
   }
 
-  /// Returns when they are on disk.
+  /// Adds keys, and returns once they are on disk.
   public synchronized void add(List<String> keys) throws IOException {
     Set<String> all = new LinkedHashSet<>(texts());
     if (all.addAll(keys)) {
@@ -87,15 +89,16 @@ public final class Keyring {
     }
   }
 
-  /// @param collections the documents of the store, which may have one more key
-  /// @return the value itself if it is plain, or its key is missing
+  /// @param collections the documents of the store, which may contain one additional key
+  /// @return the plaintext, or `value` unchanged if it is not encrypted or its key is missing
   public String decrypt(String value, Function<String, NavigableMap<String, String>> collections) {
     String id = EncryptionKey.idIn(value);
     EncryptionKey key = id == null ? null : CurrentKey.in(collections).find(id, this);
     return key == null ? value : key.decrypt(value);
   }
 
-  /// Whether a store encrypts its secrets with a key that is neither here nor in that store.
+  /// Whether a store encrypts its secrets with a key that is neither in this keyring nor in the
+  /// store itself.
   public boolean lacksKeyOf(Function<String, NavigableMap<String, String>> collections) {
     return CurrentKey.in(collections).isMissingIn(this);
   }
@@ -104,7 +107,8 @@ public final class Keyring {
     return id == null ? null : byId.get(id);
   }
 
-  /// The one that the operator wants to encrypt with; null: any.
+  /// Returns the key that the operator has configured for encryption, or null if none is
+  /// configured.
   @Nullable EncryptionKey configured() {
     return configured.isEmpty() ? null : new EncryptionKey(configured.getFirst());
   }

@@ -11,10 +11,11 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Exchanges keys on the links between the nodes, which have mutual TLS unless they are on
-/// loopback. The log would take them to backups, and to the server of an external log.
+/// Exchanges encryption keys over the links between nodes, which use mutual TLS unless they are on
+/// loopback. Keys are not sent through the log, because they would end up in backups and on the
+/// server of an external log.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread that may block.
 public final class PeerKeyExchange implements KeyExchange {
   private static final Logger LOG = LoggerFactory.getLogger(PeerKeyExchange.class);
   private static final String KIND = "secret keys";
@@ -31,8 +32,8 @@ public final class PeerKeyExchange implements KeyExchange {
     this.keyring = keyring;
   }
 
-  /// Begins to answer. If this node lacks the current key, it waits a few seconds for the others,
-  /// which may be starting too.
+  /// Starts responding to exchange requests. If this node lacks the current key, it waits a few
+  /// seconds for the other nodes, which may be starting too.
   public static KeyExchange start(Store store, Keyring keyring) throws IOException {
     Transfers transfers = store.transfers();
     if (transfers == null) {

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Encrypts the secrets in documents, and chooses the key. A secret whose key is missing is read
-/// and written as it is stored, so it works again when the key is back.
+/// Encrypts the secrets in documents, and chooses the encryption key. A secret whose key is missing
+/// is read and written in its encrypted form, so it works again once the key is restored.
 ///
 /// Owner: any thread. A write may wait for the other nodes.
 public final class Secrets {
@@ -49,7 +49,7 @@ public final class Secrets {
       return found;
     }
 
-    /// @return null if nothing changes
+    /// @return the new JSON of the document, or null if nothing changes
     @Nullable String replace(String text, SecretFields.Replacement replacement) {
       T before = Json.MAPPER.readValue(text, type);
       T after = fields.replace(before, replacement);
@@ -68,10 +68,12 @@ public final class Secrets {
   private final List<Protected<?>> collections = new CopyOnWriteArrayList<>();
   private volatile @Nullable CurrentKey initial;
 
-  /// By the text of their document, so that a change parses only its own.
+  /// Caches the secrets of each document, keyed by its JSON, so that unchanged documents need not
+  /// be parsed again.
   private volatile Map<String, List<StoredSecret>> scanned = Map.of();
 
-  /// @param keyInBackups what the operator wants; null: it stays as it is
+  /// @param keyInBackups supplies the operator's choice of whether backups contain the key, or null
+  ///   to keep the current behavior
   public Secrets(
       DocumentStore store,
       Keyring keyring,
@@ -84,8 +86,8 @@ public final class Secrets {
     keys = new DocumentCollection<>(store, CurrentKey.COLLECTION, CurrentKey.class);
   }
 
-  /// Notes that no key has to be in the backups of this store, unless the place of the key is
-  /// already stored. Does not wait.
+  /// Records that the key is to be kept outside the store, and therefore out of backups, unless the
+  /// key's location is already recorded. Does not block.
   public void onNewInstallation() {
     if (!keys.isEmpty()) {
       return;
@@ -117,9 +119,9 @@ public final class Secrets {
     return keyring.decrypt(value, store::texts);
   }
 
-  /// Fetches or makes the key, as the next write would.
+  /// Fetches or creates the key, as the next write would.
   ///
-  /// @throws ApiException if no secret can be stored now
+  /// @throws ApiException if secrets cannot be stored at the moment
   public void prepare() {
     if (store.hasFormat(FOURTH)) {
       var unused = key();
@@ -150,14 +152,15 @@ public final class Secrets {
     return current.place() == Place.OUTSIDE ? Place.OUTSIDE : Place.MOVED_OUTSIDE;
   }
 
-  /// A key never changes its place: one that was in a backup would decrypt all later ones.
+  /// Switches to a new key. An existing key is never just moved, because a key that was once in a
+  /// backup would decrypt all later backups.
   private EncryptionKey changeKey(CurrentKey current) {
     Place place = wantedPlace(current);
     EncryptionKey key =
         Objects.requireNonNullElseGet(
             keyring.configured(), () -> new EncryptionKey(EncryptionKey.randomText()));
     if (place != Place.STORE) {
-      share(List.of()); // so that attempts without a majority leave no unused keys behind
+      share(List.of()); // check for a majority first, so that failed attempts leave no unused keys
       share(current.key() == null ? List.of(key.text) : List.of(current.key(), key.text));
     }
     var next = new CurrentKey(place, key.id, place == Place.STORE ? key.text : null);
@@ -172,7 +175,7 @@ public final class Secrets {
                     stored,
                     Json.MAPPER.writeValueAsString(next));
     if (!isFirst) {
-      return key(); // that of another node
+      return key(); // another node changed the key first, so use that key
     }
     if (place != Place.STORE && keyring.configured() == null) {
       LOG.info(
@@ -205,7 +208,8 @@ public final class Secrets {
     return keyring.texts().size();
   }
 
-  /// Changes when [#maintain] or [#status] may have something new. It parses no document.
+  /// Returns a value that changes whenever [#maintain] may have new work or [#status] a new result.
+  /// It does not parse any documents.
   int version() {
     return Objects.hash(
         collections.stream().map(documents -> store.texts(documents.collection)).toList(),
@@ -217,9 +221,9 @@ public final class Secrets {
         store.hasQuorum());
   }
 
-  /// Fetches missing keys. The leader also encrypts all secrets with the key that it wants.
+  /// Fetches missing keys. On the leader, it also re-encrypts all secrets with the intended key.
   ///
-  /// @return false if a node that may have a missing key has not answered
+  /// @return false if a node that may have a missing key did not respond
   boolean maintain() {
     boolean isComplete =
         (!current().isMissingIn(keyring)
@@ -256,7 +260,7 @@ public final class Secrets {
                       text, (unused, value) -> isCurrent(value) ? value : encrypt(decrypt(value)));
               if (next != null) {
                 var unused =
-                    replace(documents.collection, id, text, next); // a change in between wins
+                    replace(documents.collection, id, text, next); // a concurrent change wins
               }
             });
   }
@@ -277,7 +281,8 @@ public final class Secrets {
     for (Protected<?> documents : collections) {
       for (String text : store.texts(documents.collection).values()) {
         List<StoredSecret> found = known.get(text);
-        // A secret loses its name when it is no longer in use.
+        // Parse documents with named secrets again, because a secret loses its name when it is no
+        // longer in use.
         next.put(
             text,
             found == null || found.stream().anyMatch(secret -> secret.name != null)
@@ -304,12 +309,12 @@ public final class Secrets {
             .toList());
   }
 
-  /// Whether the files of the store may have earlier contents that a backup must not have.
+  /// Whether the store's files may still contain old data that must not get into a backup.
   public boolean needsPurge() {
     return current().place() == Place.MOVED_OUTSIDE;
   }
 
-  /// @param passphrase null: the backup gets no keys
+  /// @param passphrase encrypts the keys in the backup, or null to omit the keys
   public BackupSecrets forBackup(@Nullable String passphrase) {
     Map<String, List<String>> byKey = new TreeMap<>();
     for (StoredSecret secret : stored()) {

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Maintains the [Secrets] when something has changed, and tells the operator what needs attention.
+/// Runs maintenance on the [Secrets] when something has changed, and reports problems to the
+/// operator.
 ///
-/// Owner: the thread `relais-secrets`. Any thread may ask for the [#troubles].
+/// Owner: the `relais-secrets` thread. Any thread may call [#troubles].
 public final class SecretsWatch implements Worker.Task {
   public static final AlarmKind MISSING = AlarmKind.critical("secrets-missing");
 
@@ -28,7 +29,7 @@ public final class SecretsWatch implements Worker.Task {
   private boolean hasWarned;
   private volatile List<String> missing = List.of();
 
-  /// @param refresh reads secrets again, because their key may have arrived
+  /// @param refresh reloads the secrets, because their key may have arrived
   public SecretsWatch(Secrets secrets, Runnable refresh) {
     this.secrets = secrets;
     this.refresh = refresh;

@@ -39,8 +39,9 @@ public final class ChangedDefaults {
     }
   }
 
-  /// The value of `log.refusals`. A released record has it as a `boolean`, so the configuration has
-  /// the new default, and only the origin shows whether the operator has set it.
+  /// Returns the effective value of `log.refusals`. A released record declares it as a `boolean`,
+  /// so the configuration always holds the new default, and only the origin shows whether the
+  /// operator has set it.
   static boolean logsRefusals(Loaded loaded, Store store) {
     return loaded.configuration().log().refusals() && !isOld(LOG_REFUSALS, loaded, store);
   }
@@ -50,7 +51,8 @@ public final class ChangedDefaults {
         && loaded.settings().stream().anyMatch(setting -> applies(changed, setting, loaded));
   }
 
-  /// The same setting, with the default of this installation if the operator has not set it.
+  /// Returns `setting`, with its value replaced by this installation's default if the operator has
+  /// not set it.
   public static Setting resolve(Setting setting, Loaded loaded, Store store) {
     for (ChangedDefault<?> changed : ALL) {
       if (applies(changed, setting, loaded)) {

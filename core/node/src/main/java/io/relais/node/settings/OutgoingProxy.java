@@ -28,7 +28,8 @@ public final class OutgoingProxy extends ProxySelector {
   private final List<String> names = new ArrayList<>();
   private final List<AddressRange> networks = new ArrayList<>();
 
-  /// @throws IOException with the variable or the exception that is wrong
+  /// @throws IOException with a message that names the invalid environment variable or no-proxy
+  ///   entry
   public OutgoingProxy(ProxyConfiguration keys, Map<String, String> environment)
       throws IOException {
     boolean usesEnvironment = keys.url().equals(ProxyConfiguration.ENVIRONMENT);

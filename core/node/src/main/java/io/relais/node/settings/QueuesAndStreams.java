@@ -13,14 +13,15 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Applies the keys `queues` and `streams`.
+/// Applies the `queues` and `streams` settings.
 public final class QueuesAndStreams {
   private static final Logger LOG = LoggerFactory.getLogger(QueuesAndStreams.class);
   private static final long ANSWER_SECONDS = 10;
 
   private QueuesAndStreams() {}
 
-  /// Returns when the store keeps their messages, unless the cluster has no majority.
+  /// Returns once the store has started keeping messages for the queues and streams, or after a
+  /// timeout if the cluster has no majority.
   public static void follow(Configuration configuration, Administration broker) {
     List<SubscriptionFilter> queues = new ArrayList<>();
     configuration

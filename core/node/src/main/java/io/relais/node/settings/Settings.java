@@ -39,7 +39,8 @@ import java.util.Objects;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Translates the configuration into the settings of the other modules, which do not know its keys.
+/// Translates the configuration into the settings objects of the other modules, which do not know
+/// about configuration keys.
 public final class Settings {
   private Settings() {}
 
@@ -128,7 +129,7 @@ public final class Settings {
     List<String> origins = new ArrayList<>(listener.allowedOrigins());
     if (listener.transport().isWebSocket()) {
       String scheme = admin.tls() == null ? "http" : "https";
-      origins.add(scheme + "://*:" + admin.bind().port()); // pages of the dashboard
+      origins.add(scheme + "://*:" + admin.bind().port()); // the origin of the dashboard's pages
     }
     return new ListenerSettings(
         listener.name(),

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes backups of a running node.
 ///
-/// Owner: any thread that may wait. Limits: one at a time.
+/// Owner: any thread that may block. Limits: one backup at a time.
 public final class Backups {
   private static final String LAST = "last";
 
@@ -44,8 +44,9 @@ public final class Backups {
     this.clock = clock;
   }
 
-  /// @param passphrase encrypts the keys for secrets; null: the backup gets none
-  /// @throws ApiException before the first byte, if there can be no backup now
+  /// @param passphrase encrypts the encryption keys in the backup, or null to omit the keys
+  /// @throws ApiException if a backup is not possible at the moment. It is thrown before the first
+  ///   byte is written
   public void write(OutputStream to, boolean withHistory, @Nullable String passphrase)
       throws IOException {
     Store store = broker.store();
@@ -70,7 +71,7 @@ public final class Backups {
           history,
           () -> Json.MAPPER.writeValueAsBytes(secrets.forBackup(passphrase)),
           to);
-      if (store.hasQuorum()) { // otherwise its data may be old
+      if (store.hasQuorum()) { // without a quorum, the backup's data may be stale
         times().putLater(LAST, clock.instant().getEpochSecond());
       }
     } finally {

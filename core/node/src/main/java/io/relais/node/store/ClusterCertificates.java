@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The certificate files of a node in a cluster. New connections use new files soon after they have
-/// changed.
+/// The certificate files of a cluster node. When the files change, new connections start using them
+/// shortly afterwards.
 ///
 /// Owner: any thread.
 public final class ClusterCertificates {
@@ -32,7 +32,7 @@ public final class ClusterCertificates {
   private static final String ALIAS = "node";
   private static final String ANY_KEY_EXCHANGE = "UNKNOWN";
 
-  /// What the files contained at one time.
+  /// A snapshot of the files.
   private record Contents(TlsFile certificate, TlsFile key, TlsFile ca) {}
 
   private record Current(Contents files, X509ExtendedKeyManager keys, X509TrustManager trust) {}
@@ -47,7 +47,7 @@ public final class ClusterCertificates {
     this.current = use(read());
   }
 
-  /// @throws IOException with the file and the problem
+  /// @throws IOException with a message that names the file and the problem
   public static NodeTls read(ClusterTlsConfiguration settings) throws IOException {
     var certificates = new ClusterCertificates(settings);
     return new NodeTls(certificates.new Keys(), certificates.new CurrentTrust());
@@ -68,7 +68,7 @@ public final class ClusterCertificates {
         LOG.info("New connections to other nodes use the new {}", settings.certificate());
       }
     } catch (IOException e) {
-      if (files != null) { // otherwise, a file is just being replaced
+      if (files != null) { // null means that a file is in the middle of being replaced
         failed = files;
         LOG.warn(
             "The new cluster certificates do not work, so the old ones stay in use: {}",
@@ -96,7 +96,7 @@ public final class ClusterCertificates {
     return loaded;
   }
 
-  /// Other nodes would refuse such a certificate.
+  /// Rejects a certificate that the other nodes would refuse.
   private void check(Current loaded, List<X509Certificate> chain) throws IOException {
     X509Certificate[] all = chain.toArray(X509Certificate[]::new);
     try {
@@ -156,7 +156,8 @@ public final class ClusterCertificates {
     }
   }
 
-  /// Checks certificates, but not the names in them: the authority alone says who is a node.
+  /// Verifies certificates, but not the names in them. Any certificate from the cluster's CA
+  /// identifies a node.
   private final class CurrentTrust extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)

@@ -32,16 +32,16 @@ import org.slf4j.LoggerFactory;
 public final class Stores {
   private static final Logger LOG = LoggerFactory.getLogger(Stores.class);
 
-  /// If the leader is silent for this time, the other nodes elect a new one. Pauses of the garbage
-  /// collector are shorter.
+  /// If the leader is silent for this long, the other nodes elect a new leader. It is longer than a
+  /// garbage collection pause.
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private static final long START_BYTES = 8 << 20;
 
   private Stores() {}
 
-  /// @param log a log that several nodes share, from a program that embeds the node
-  /// @param closedAfter gets what must be closed after the store
+  /// @param log a log that several nodes share, supplied by an embedding program
+  /// @param closedAfter collects the resources that must be closed after the store
   /// @throws IOException if the store cannot be opened. The message says why
   public static Store open(
       Configuration configuration,
@@ -122,8 +122,8 @@ public final class Stores {
     Tables tables = directory == null ? new HeapTables() : directory.openTables(cacheBytes);
     try {
       if (directory != null) {
-        // Only now, because a raised format says that the tables exist. A cluster raises the format
-        // when it is finalized.
+        // Raise the format only now, because the new format implies that the tables exist. A
+        // cluster raises the format when it is finalized.
         DataDirectory.raiseFormat(directory.path());
       }
       return log != null
@@ -165,7 +165,7 @@ public final class Stores {
         cluster.log() == null ? null : cluster.log().settings().server());
   }
 
-  /// Puts `mqtt.sync-interval` into effect. A store in memory has no syncs to save.
+  /// Applies `mqtt.sync-interval`. It does not apply to an in-memory store, which never syncs.
   public static void setSyncInterval(Store store, Configuration configuration) {
     if (store.isDurable()) {
       store.setSyncInterval(

@@ -12,17 +12,18 @@ import java.util.Objects;
 import java.util.Set;
 
 /// Handles access rules that name a listener that this node does not have. An isolated copy of a
-/// backup usually has other listeners than the original node, and cannot know which listener a
-/// client used there. So the listeners of the copy get the deny rules of all listeners.
+/// backup usually has different listeners from the original node, and cannot know which listener a
+/// client used there. The copy therefore applies the deny rules of all listeners to each of its
+/// listeners.
 public final class MissingListeners {
   private MissingListeners() {}
 
-  /// The access rules for an isolated copy. If a listener is missing, every deny rule applies to
-  /// all listeners. That includes the rules of listeners that exist, because the missing listener
-  /// may have refused their clients. Nothing changes if every listener has rules of its own,
-  /// because those listeners are not substitutes.
+  /// Returns the access rules for an isolated copy. If a listener is missing, every deny rule
+  /// applies to all listeners. That includes the rules of listeners that exist, because the missing
+  /// listener may have refused their clients. Nothing changes if every listener has its own rules,
+  /// because such listeners are not substitutes for the missing one.
   ///
-  /// @param configuration of the copy
+  /// @param configuration the configuration of the copy
   public static List<Rule> restrict(
       List<Rule> rules, Configuration configuration, RecordedTenants recorded) {
     Set<String> listeners = namesIn(configuration);
@@ -63,8 +64,8 @@ public final class MissingListeners {
         rule.retain());
   }
 
-  /// A warning for each access rule that names a missing listener. Stored rules are not refused for
-  /// that, because the nodes of a cluster can have different listeners.
+  /// Returns a warning for each access rule that names a missing listener. Stored rules of this
+  /// kind are not refused, because the nodes of a cluster can have different listeners.
   public static List<String> warnings(List<Rule> rules, Configuration configuration) {
     Set<String> listeners = namesIn(configuration);
     List<String> warnings = new ArrayList<>();

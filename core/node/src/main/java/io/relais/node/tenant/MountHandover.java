@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 public final class MountHandover {
   private MountHandover() {}
 
-  /// A tenant with another name counts as the same customer if it keeps at least one member.
+  /// Checks the tenants of a new configuration. A renamed tenant counts as the same customer if it
+  /// keeps at least one member.
   ///
   /// @param withData the current tenants that have sessions, queues or stored messages
   /// @throws ApiException for the first tenant that would get the data of another customer

@@ -39,11 +39,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records every user, group and listener that gets a tenant. A node refuses a recorded member for
-/// which it has no tenant, whatever the reason: a removal, a revert, an edited file, or a revision
-/// that the node cannot apply. Only a release deletes a record.
+/// Records every user, group and listener that is assigned to a tenant. A node refuses a recorded
+/// member for which it has no tenant, whatever the reason: a removal, a revert, an edited file, or
+/// a revision that the node cannot apply. A record is deleted only when the member is released.
 ///
-/// Owner: any thread. Limits: the memory of one collection of documents.
+/// Owner: any thread. Limits: the memory limit of one document collection.
 public final class TenantMembers implements Tenancy.RecordedMembers {
   public static final String COLLECTION = "tenant-members";
 
@@ -56,11 +56,12 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
   private static final Logger LOG = LoggerFactory.getLogger(TenantMembers.class);
   private static final int NAMED_MAX = 5;
 
-  /// The users that can be listed: those in the store and in the password file.
+  /// The users that can be enumerated: users in the store and in the password file.
   public record KnownUsers(
       Supplier<Collection<String>> names, Function<String, List<String>> groups) {}
 
-  /// @param records must be stored together with the change, and before its users
+  /// @param records the commands that record members. They must be stored together with the change,
+  ///   and before the change's users
   public record Plan(List<Command> records, List<String> warnings) {}
 
   private record Entry(String tenant) {}
@@ -94,7 +95,8 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
     return entries.isEmpty();
   }
 
-  /// Also works before the broker runs.
+  /// Reads the recorded tenants directly from the documents, so it also works before the broker is
+  /// running.
   public static RecordedTenants recordedIn(Documents documents) {
     Set<String> ids = documents.all(COLLECTION).keySet();
     String prefix = id(TenantMember.listener(""));
@@ -110,7 +112,7 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
     return member.kind().label() + "/" + member.name();
   }
 
-  /// The name of each member's tenant.
+  /// Maps each member to the name of its tenant.
   private static Map<TenantMember, String> membersIn(Configuration configuration) {
     Map<TenantMember, String> members = new LinkedHashMap<>();
     configuration
@@ -124,8 +126,8 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
     return members;
   }
 
-  /// Records the members of a configuration that has not come through the API of this node. Does
-  /// not wait.
+  /// Records the members of a configuration that did not come through this node's API. Does not
+  /// block.
   public void record(Configuration configuration) {
     var unused = tryRecord(configuration).thenAccept(TenantMembers::logFailures);
   }
@@ -173,10 +175,11 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
 
   // ---- changes
 
-  /// Checks a change of the tenants, of users, or of both.
+  /// Checks a change to tenants, users, or both.
   ///
-  /// @param changedUsers the new groups of each; null for a user that is deleted
-  /// @throws ApiException if known users would lose their tenant, unless that is allowed
+  /// @param changedUsers maps each changed user to the new groups, or to null if the user is
+  ///   deleted
+  /// @throws ApiException if known users would lose their tenant and `allowsOrphans` is false
   public Plan plan(
       Configuration from,
       Configuration to,
@@ -208,7 +211,7 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
     return new Plan(records, change.warnings());
   }
 
-  /// Checks changes of single users, which are stored one by one.
+  /// Checks group changes for individual users, which are stored one at a time.
   public final class GroupChanges {
     private final Change change;
 
@@ -216,7 +219,7 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
       change = new Change(configuration, configuration, allowsOrphans);
     }
 
-    /// Why a user must not get these groups, or null.
+    /// Returns why a user must not get these groups, or null if the change is allowed.
     public @Nullable String problem(String username, List<String> groups) {
       change.add(username, groups);
       String tenant = change.orphans.remove(username);
@@ -258,8 +261,10 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
   private final class Change {
     final Map<TenantMember, String> before;
     final Map<TenantMember, String> after;
-    final SortedMap<String, String> orphans = new TreeMap<>(); // those that refuse the change
-    final Map<TenantMember, String> unprotected = new LinkedHashMap<>(); // they need a record
+    // users that cause the change to be refused
+    final SortedMap<String, String> orphans = new TreeMap<>();
+    // users that need their own record
+    final Map<TenantMember, String> unprotected = new LinkedHashMap<>();
     private final boolean allowsOrphans;
 
     Change(Configuration from, Configuration to, boolean allowsOrphans) {
@@ -279,7 +284,7 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
         orphans.put(username, lost);
         return;
       }
-      // A user that leaves a recorded group is not covered by the record of that group.
+      // A user who leaves a recorded group is no longer covered by the group's record.
       String last = tenantOf(username, oldGroups, this::lastTenantOf);
       if (last != null && tenantOf(username, groups, this::lastTenantOf) == null) {
         unprotected.put(TenantMember.user(username), last);
@@ -344,7 +349,7 @@ public final class TenantMembers implements Tenancy.RecordedMembers {
 
   /// Lets former members connect without a tenant.
   ///
-  /// @return those that were released
+  /// @return the released members
   public List<FormerMember> release(Configuration current, Predicate<FormerMember> selected) {
     NavigableMap<String, FormerMember> released = former(current);
     released.values().removeIf(selected.negate());

@@ -17,10 +17,10 @@ public final class UnprefixedRules {
 
   private UnprefixedRules() {}
 
-  /// A warning for each such rule, by the number of the rule.
+  /// Returns a warning for each deny rule that does not apply to tenants, keyed by rule number.
   public static Map<Integer, String> warnings(List<Rule> rules, List<TenantSettings> tenants) {
     Set<String> firstLevels = new HashSet<>(Set.of("+", "#"));
-    Set<String> anyMountPoint = new TreeSet<>(); // like `+/`, and `+/+/` for `eu/acme/`
+    Set<String> anyMountPoint = new TreeSet<>(); // such as `+/`, or `+/+/` for `eu/acme/`
     for (TenantSettings tenant : tenants) {
       String prefix = tenant.mount().prefix();
       firstLevels.add(firstLevel(prefix));
@@ -39,7 +39,7 @@ public final class UnprefixedRules {
       String filter = rule.filter();
       if (rule.effect() != Rule.Effect.DENY
           || filter.isEmpty()
-          || filter.startsWith("$") // wildcards do not allow these topics to a tenant
+          || filter.startsWith("$") // wildcards never give a tenant access to `$` topics
           || firstLevels.contains(firstLevel(filter))) {
         continue;
       }
@@ -62,7 +62,7 @@ public final class UnprefixedRules {
     return filter.split("/", 2)[0];
   }
 
-  /// Replaces each level that has `%u` or `%c`.
+  /// Replaces each level that contains `%u` or `%c` with `+`.
   private static String withWildcards(String filter) {
     return filter.replaceAll("(?<![^/])[^/]*%[uc][^/]*", "+");
   }

@@ -1,4 +1,5 @@
-/// Keeps changes of the configuration and of users from widening what a tenant's clients may do.
+/// Prevents changes to the configuration or to users from widening the permissions of a tenant's
+/// clients.
 @NullMarked
 package io.relais.node.tenant;
 

@@ -1,6 +1,6 @@
 package io.relais.server.config;
 
-/// What an acknowledgement stands for.
+/// The acknowledgement level: how far the broker processes a message before acknowledging it.
 public enum Acknowledge {
   RECEIVED,
   PERSISTED,

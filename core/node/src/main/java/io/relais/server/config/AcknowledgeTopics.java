@@ -4,7 +4,7 @@ import io.relais.protocol.Topics;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
 
-/// The level of acknowledgements for some topics.
+/// The acknowledgement level for the topics that match a filter.
 public record AcknowledgeTopics(
     @Key(
             "Topic filter, like `telemetry/#`. For a topic under `$delayed/`, the filter is matched"

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The certificate that a node gets from an authority like Let's Encrypt (RFC 8555).
+/// Settings for obtaining the node's certificate from an ACME CA (RFC 8555), such as Let's Encrypt.
 public record AcmeConfiguration(
     @Key(
             "Domain names in the certificate, at most 25. A wildcard like `*.example.com` requires `dns-hook`.")
@@ -53,7 +53,7 @@ public record AcmeConfiguration(
   private static final Pattern DOMAIN =
       Pattern.compile("(\\*\\.)?([a-z0-9][a-z0-9-]{0,62}\\.)*[a-z][a-z0-9-]{0,62}");
 
-  /// The algorithm of a key.
+  /// The algorithm of the certificate's key.
   public enum KeyType {
     EC,
     RSA
@@ -106,13 +106,14 @@ public record AcmeConfiguration(
     violations.throwIfAny();
   }
 
-  /// Has the certificate and its key, for the listeners of the node with this data directory.
+  /// Returns the file in a data directory that holds the certificate and private key for the node's
+  /// listeners.
   public static Path fileIn(Path data) {
     return data.resolve(DataDirectory.ACME);
   }
 
   @Override
   public String toString() {
-    return "AcmeConfiguration" + domains; // no key in logs
+    return "AcmeConfiguration" + domains; // keeps the HMAC key out of logs
   }
 }

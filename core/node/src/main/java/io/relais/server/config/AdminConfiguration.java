@@ -65,7 +65,7 @@ public record AdminConfiguration(
         bind, password, tls, List.of(), List.of(), true, "homeassistant", Duration.ofDays(7), null);
   }
 
-  /// Without single sign-on.
+  /// Creates a configuration without single sign-on.
   public AdminConfiguration(
       HostPort bind,
       @Nullable String password,
@@ -87,7 +87,7 @@ public record AdminConfiguration(
         null);
   }
 
-  /// As in release 1.0.0.
+  /// Kept for compatibility with release 1.0.0.
   public AdminConfiguration(
       HostPort bind,
       @Nullable String password,

@@ -4,7 +4,7 @@ import io.relais.spi.Key;
 import io.relais.spi.Violations;
 import java.time.Duration;
 
-/// From when on an alarm is raised.
+/// The thresholds at which alarms are raised.
 public record AlarmsConfiguration(
     @Key(
             value =

@@ -5,8 +5,8 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// When a change of a key takes effect, and of the keys below it that do not say so themselves.
-/// Without it, a key needs a restart.
+/// Declares when a change to a setting takes effect. Nested settings inherit the value unless they
+/// have their own annotation. By default, a change needs a restart.
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.TYPE})
 public @interface Applies {

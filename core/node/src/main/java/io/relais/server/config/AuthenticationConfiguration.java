@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The sources of users, in the order in which they are asked.
+/// The authentication sources, in the order in which they are queried.
 public record AuthenticationConfiguration(
     @Key(
             value = "File with users and password hashes. Create it with `relais passwd`.",
@@ -22,7 +22,8 @@ public record AuthenticationConfiguration(
         @Nullable Path passwordFile,
     @Key("Accepts signed tokens (JWT) from clients whose user name has no password in Relais.")
         @Nullable JwtConfiguration jwt,
-    // The API could otherwise choose where a secret of the file goes, or what is done with it.
+    // Not settable through the API, which could otherwise decide where a secret from the file is
+    // sent, or how it is used.
     @Embedded(fileOnly = true) Map<String, Directory.Settings> directories,
     @Embedded(fileOnly = true) Map<String, Authenticator.Settings> authenticators,
     @Key("Uses an HTTP service to authenticate clients that no other source knows.")
@@ -54,7 +55,7 @@ public record AuthenticationConfiguration(
     violations.throwIfAny();
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   public AuthenticationConfiguration(
       @Nullable Path passwordFile,
       @Nullable JwtConfiguration jwt,
@@ -62,7 +63,7 @@ public record AuthenticationConfiguration(
     this(passwordFile, jwt, null, null, null, http, 10);
   }
 
-  /// As in release ee8dce79.
+  /// Kept for compatibility with release ee8dce79.
   public AuthenticationConfiguration(
       @Nullable Path passwordFile,
       @Nullable JwtConfiguration jwt,
@@ -82,7 +83,7 @@ public record AuthenticationConfiguration(
         false);
   }
 
-  /// The sources that a listener can name.
+  /// Returns the names of the sources that a listener can refer to.
   List<String> sourceNames() {
     return Stream.of(
             List.of(ListenerConfiguration.USERS, "jwt"),

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Who may connect as whom, and publish and subscribe what.
+/// Settings that decide who may connect with which identity, and what each client may publish and
+/// subscribe to.
 public record AuthorizationConfiguration(
     @Key(
             "Access rules for clients. The first rule that matches the client, the action and the topic"
@@ -52,7 +53,7 @@ public record AuthorizationConfiguration(
     violations.throwIfAny();
   }
 
-  /// As in release 1.0.0.
+  /// Kept for compatibility with release 1.0.0.
   public AuthorizationConfiguration(
       List<RuleConfiguration> rules,
       WideFilters wideFilters,
@@ -60,12 +61,12 @@ public record AuthorizationConfiguration(
     this(rules, wideFilters, authorizers, List.of(), RuleEffect.DENY);
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   public AuthorizationConfiguration(List<RuleConfiguration> rules) {
     this(rules, WideFilters.REFUSE, Map.of());
   }
 
-  /// What is allowed here and is probably not meant.
+  /// Returns a warning if the rules are valid, but probably allow more than intended.
   Optional<String> warning() {
     boolean usesClientIds =
         rules.stream()

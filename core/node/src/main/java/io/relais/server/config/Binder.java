@@ -23,9 +23,10 @@ import java.util.stream.Collector;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Makes records of what was written, and goes on after each problem so that all of them are found.
+/// Binds parsed configuration values to records. It continues after each problem, so that all
+/// problems are reported.
 ///
-/// Owner: one loading.
+/// Owner: one load of the configuration.
 final class Binder {
 
   private static final Collector<CharSequence, ?, String> LIST = Collectors.joining(", ", "[", "]");
@@ -46,13 +47,13 @@ final class Binder {
     this.problems = problems;
   }
 
-  /// The record, or null if there are problems; `settings` gets one entry per key, in the records'
-  /// order.
+  /// Returns the bound record, or null if there are problems. Adds one entry per key to `settings`,
+  /// in the order of the record components.
   @Nullable Object bind(Value.Table table, List<Setting> settings) {
     return section(root, table, "", settings);
   }
 
-  /// Binds one section under a name, or returns null if it has problems.
+  /// Binds one named section, or returns null if it has problems.
   @Nullable Object bindNamed(
       Schema.Section section,
       String parent,
@@ -102,7 +103,8 @@ final class Binder {
     return complete ? construct(section, table, prefix, values) : null;
   }
 
-  /// @return null if the key `type` names none
+  /// @return the variant that the `type` key selects, or null if the key is missing or names no
+  ///   known variant
   private Schema.@Nullable Section variant(Schema.Section any, Value.Table table, String prefix) {
     Value.Named given = table.entries().get(Schema.Section.TYPE);
     String name = given != null && given.value() instanceof Value.Text text ? text.text() : null;
@@ -146,8 +148,8 @@ final class Binder {
     }
   }
 
-  /// Files and stored settings may have the keys of other types, as long as these have their
-  /// default.
+  /// Whether a value is just the default. Files and stored settings may contain keys of another
+  /// variant, as long as those keys have their default values.
   private static boolean saysNothing(Schema.Entry entry, Value value) {
     return switch (value) {
       case Value.Text text -> !text.text().isEmpty() && text.text().equals(entry.defaultValue());
@@ -169,7 +171,7 @@ final class Binder {
     if (given != null
         && given.value() instanceof Value.Nothing
         && entry.schema() instanceof Schema.Section inner) {
-      // An extension that needs no keys is switched on by its name alone.
+      // An extension without mandatory settings is enabled by its name alone.
       boolean isOn =
           inner.chosen() != null && inner.entries().stream().noneMatch(Schema.Entry::mandatory);
       given =
@@ -189,11 +191,12 @@ final class Binder {
             && !entry.optional()
             && !entry.mandatory()
             && entry.schema() instanceof Schema.One;
-    // Something right in its place, so that the record can be made and judge its other keys.
+    // Substitute the default for an invalid value, so that the record can still be created and can
+    // validate its other settings.
     return replaceable ? absent(section, entry, key, table, others, settings) : value;
   }
 
-  /// What holds where nothing was written.
+  /// Returns the value of a setting that was not specified.
   private @Nullable Object absent(
       Schema.Section section,
       Schema.Entry entry,
@@ -239,7 +242,8 @@ final class Binder {
         if (value instanceof Value.Table table) {
           yield section(section, table, key + ".", settings);
         }
-        if (value instanceof Value.Text text && text.text().equals("{}")) { // as --set can write it
+        // the way to write an empty section with --set
+        if (value instanceof Value.Text text && text.text().equals("{}")) {
           yield section(section, Value.Table.empty(text.origin()), key + ".", settings);
         }
         yield refuse(value, key, section.example());
@@ -310,7 +314,7 @@ final class Binder {
     return bound.size() == table.entries().size() ? bound : null;
   }
 
-  /// A list of sections. All of them are looked at, also after one that is wrong.
+  /// Binds a list of sections. All items are checked, even after an invalid item.
   private @Nullable Object sections(
       Schema.Many many, Value value, String key, List<Setting> settings, Schema.Entry described) {
     if (!(value instanceof Value.Items items)) {
@@ -331,7 +335,7 @@ final class Binder {
     return bound.size() == items.values().size() ? bound : null;
   }
 
-  /// A list of single values: a YAML list, or `a, b` in one text.
+  /// Binds a list of scalar values: a YAML list, or a single string such as `a, b`.
   private @Nullable Object texts(
       Schema.One scalar, Value value, String key, List<Setting> settings, Schema.Entry described) {
     List<Value> items;
@@ -385,7 +389,7 @@ final class Binder {
     return parsed;
   }
 
-  /// A section of members is a list of them with their names in front.
+  /// Converts an entry of a member map into the equivalent list item, `name=address`.
   private static Value member(String name, Value address) {
     return address instanceof Value.Text text
         ? new Value.Text(name + "=" + text.text(), text.origin())

@@ -1,6 +1,6 @@
 package io.relais.server.config;
 
-/// Whether TLS clients show a certificate.
+/// Whether TLS clients must present a certificate.
 public enum ClientCertificate {
   NONE,
   OPTIONAL,

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The other nodes, and how they reach this one.
+/// The cluster settings: the other nodes, and how they reach this node.
 public record ClusterConfiguration(
     @Key(
             value =
@@ -93,7 +93,7 @@ public record ClusterConfiguration(
     violations.throwIfAny();
   }
 
-  /// The nodes that create the cluster, as this one sees them.
+  /// Returns the nodes that create the cluster, according to the configuration of `node`.
   public Roster founders(String node) {
     Map<String, InetSocketAddress> all = new TreeMap<>();
     members.forEach(member -> all.put(member.name(), member.at().unresolved()));
@@ -103,7 +103,7 @@ public record ClusterConfiguration(
     return Roster.ofFounders(all);
   }
 
-  /// Where the other nodes reach a configured node.
+  /// Returns the address at which the other nodes reach a configured node.
   public InetSocketAddress address(String node) {
     if (discovery != null) {
       return ClusterSettings.addressBelow(discovery.dns().unresolved(), node);

@@ -8,7 +8,7 @@ import io.relais.spi.SetBy;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The server that keeps the log of a cluster.
+/// The external server that stores the log of a cluster.
 public record ClusterLogConfiguration(
     @Key(value = "Server type.", setBy = SetBy.FILE) String type,
     @Embedded(fileOnly = true) LogServer.Settings settings) {
@@ -23,7 +23,8 @@ public record ClusterLogConfiguration(
       RemoteKeys access,
       Duration timeout) {}
 
-  /// As in release ee8dce79, like the methods below. A key that does not apply to the type is null.
+  /// Kept for compatibility with release ee8dce79, as are the methods below. A setting that does
+  /// not apply to the server type is null.
   public ClusterLogConfiguration(
       ServerType type,
       String url,

@@ -4,7 +4,7 @@ import io.relais.spi.Key;
 import io.relais.spi.SetBy;
 import java.nio.file.Path;
 
-/// The certificate that a node shows to the other nodes of its cluster. The files are read again
+/// The certificate that a node presents to the other nodes of its cluster. The files are reloaded
 /// when they change.
 public record ClusterTlsConfiguration(
     @Key(

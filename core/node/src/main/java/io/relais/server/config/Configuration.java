@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that a node is told: the whole file, with defaults filled in. An instance is valid;
-/// `ConfigurationLoader` makes one from a file, the environment and options.
+/// The complete configuration of a node, with defaults filled in. An instance is always valid.
+/// `ConfigurationLoader` creates it from a file, the environment and options.
 ///
 /// Owner: none, immutable.
 public record Configuration(
@@ -133,7 +133,7 @@ public record Configuration(
   private static final int CLUSTER_PAYLOAD_BYTES_MAX = 16 << 20;
   private static final int EXTERNAL_PAYLOAD_BYTES_MAX = 8 << 20;
 
-  /// Without tenants.
+  /// Creates a configuration without tenants.
   public Configuration(
       NodeConfiguration node,
       @Nullable ClusterConfiguration cluster,
@@ -194,7 +194,7 @@ public record Configuration(
         features);
   }
 
-  /// Without ACME.
+  /// Creates a configuration without ACME.
   public Configuration(
       NodeConfiguration node,
       @Nullable ClusterConfiguration cluster,
@@ -246,7 +246,7 @@ public record Configuration(
         null);
   }
 
-  /// As in release 1.0.0.
+  /// Kept for compatibility with release 1.0.0.
   public Configuration(
       NodeConfiguration node,
       @Nullable ClusterConfiguration cluster,
@@ -361,7 +361,7 @@ public record Configuration(
     violations.throwIfAny();
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   public Configuration(
       NodeConfiguration node,
       Path data,
@@ -406,7 +406,7 @@ public record Configuration(
         null);
   }
 
-  /// As in release ee8dce79.
+  /// Kept for compatibility with release ee8dce79.
   public Configuration(
       NodeConfiguration node,
       @Nullable ClusterConfiguration cluster,
@@ -471,7 +471,8 @@ public record Configuration(
             "Nothing uses the ACME certificate; set `tls: { acme: true }` on a listener or on admin");
   }
 
-  /// Listeners on different interfaces can have the same address.
+  /// Returns a listener's address together with its interface, because listeners on different
+  /// interfaces may have the same address.
   private static String place(ListenerConfiguration listener) {
     return listener.bind()
         + (listener.bindInterface() == null ? "" : "%" + listener.bindInterface());
@@ -482,7 +483,7 @@ public record Configuration(
     for (int i = 0; i < listeners.size(); i++) {
       ListenerConfiguration listener = listeners.get(i);
       ListenerConfiguration other = byName.putIfAbsent(listener.name(), listener);
-      // Without names, two listeners on port 0 are called the same.
+      // Two unnamed listeners on port 0 get the same default name.
       violations.require(
           other == null
               || !Schema.Named.isName(listener.name())
@@ -494,7 +495,8 @@ public record Configuration(
     }
   }
 
-  /// A listener whose only source is misspelled would ignore passwords.
+  /// Rejects unknown source names, because a listener whose only source is misspelled would ignore
+  /// passwords.
   private static void checkUserSources(
       List<ListenerConfiguration> listeners,
       AuthenticationConfiguration authentication,
@@ -536,7 +538,8 @@ public record Configuration(
         "is memory, but a cluster node must keep its state on disk");
   }
 
-  /// The nodes of a cluster agree on each message as a whole.
+  /// Limits the payload size in a cluster, because the nodes must agree on each message in one
+  /// piece.
   private static void checkPayloads(
       ClusterConfiguration cluster,
       LimitsConfiguration limits,

@@ -19,12 +19,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Puts a configuration together: defaults, over them what the API changed, then the file, over it
-/// the environment, over it `--listen` and `--set`.
+/// Assembles a configuration from its sources. In ascending order of precedence, these are the
+/// defaults, the values set through the API, the file, the environment, and `--listen` and `--set`.
 public final class ConfigurationLoader {
   private static final long FILE_BYTES_MAX = 1 << 20;
 
-  /// The defaults of `--lan`. All other sources override them, also the API.
+  /// The defaults of `--lan`. All other sources, including the API, override them.
   private static final Map<String, String> LAN =
       Map.of(
           "listeners.0.bind", "0.0.0.0:1883",
@@ -39,11 +39,12 @@ public final class ConfigurationLoader {
 
   private ConfigurationLoader() {}
 
-  /// What to read. `listen` and `set` are as the options of `relais start` give them.
+  /// The sources to read. `listen` and `set` hold the values of the `relais start` options with
+  /// these names.
   ///
   /// @param lan whether to use the defaults for a home network
-  /// @param yaml a text in place of the file; null: none
-  /// @param isEmbedded whether to use the defaults for a broker within another program
+  /// @param yaml YAML text to use instead of the file, or null
+  /// @param isEmbedded whether to use the defaults for a broker that is embedded in another program
   public record Sources(
       @Nullable Path file,
       Map<String, String> environment,
@@ -87,26 +88,28 @@ public final class ConfigurationLoader {
 
   /// Reads all sources.
   ///
-  /// @throws InvalidConfiguration with everything that is wrong
+  /// @throws InvalidConfiguration with all problems found
   public static Loaded load(Sources sources) {
     return load(sources, Stored.NONE);
   }
 
-  /// Reads all sources, with what the API changed below the file.
+  /// Reads all sources, and adds the values set through the API. The file takes precedence over
+  /// those values.
   ///
-  /// @throws InvalidConfiguration with everything that is wrong
+  /// @throws InvalidConfiguration with all problems found
   public static Loaded load(Sources sources, Stored stored) {
     return load(sources, stored, written -> schema(sources, written, Plugins.onClassPath()));
   }
 
-  /// Reads all sources, for a node that has these plugins besides those of the key `plugins`.
+  /// Reads all sources for a node that has these plugins, in addition to the plugins in the folder
+  /// that the `plugins` setting names.
   ///
-  /// @throws InvalidConfiguration with everything that is wrong
+  /// @throws InvalidConfiguration with all problems found
   public static Loaded load(Sources sources, Plugins plugins) {
     return load(sources, Stored.NONE, written -> schema(sources, written, plugins));
   }
 
-  /// Does not look at the files that keys name.
+  /// Reads all sources without checking the files that settings refer to.
   public static Loaded loadWithoutFiles(Sources sources) {
     return load(
         sources,
@@ -122,7 +125,8 @@ public final class ConfigurationLoader {
         });
   }
 
-  /// The key `plugins` decides which other keys there are, so it is read first.
+  /// Builds the schema. The `plugins` setting determines which other settings exist, so it is read
+  /// first.
   private static ConfigurationSchema schema(Sources sources, Value.Table written, Plugins given) {
     Value.Text folder = pluginFolder(sources, written);
     try {
@@ -166,7 +170,8 @@ public final class ConfigurationLoader {
     return load(sources, null, stored, RecordedTenants.NONE, true, schemaFor);
   }
 
-  /// @param known null: reads the files, each only once, because a file can be a pipe
+  /// @param known the file contents from an earlier load, or null to read the files now. Each file
+  ///   is read only once, because it may be a pipe
   static Loaded load(
       Sources sources,
       @Nullable SourceFiles known,
@@ -206,7 +211,8 @@ public final class ConfigurationLoader {
     List<Setting> settings = new ArrayList<>();
     var binder = new Binder(schema.root, problems, needsFiles);
     Object configuration = binder.bind(table, settings);
-    // A running copy stays one, even if its marker file has been deleted for the next start.
+    // A running isolated copy stays isolated, even if its marker file has been deleted for the next
+    // start.
     boolean isCopy =
         recorded.hasMembers()
             || configuration instanceof Configuration bound && bound.usesIsolatedCopy();
@@ -246,9 +252,9 @@ public final class ConfigurationLoader {
     return new Loaded(whole, settings, warnings, sources, schema, files);
   }
 
-  /// Reads one telemetry rule of the API. Does not check that its sinks exist.
+  /// Parses one telemetry rule from the API. Does not check that its sinks exist.
   ///
-  /// @throws InvalidConfiguration with everything that is wrong
+  /// @throws InvalidConfiguration with all problems found
   public static TelemetryRuleConfiguration rule(String name, JsonNode json) {
     Schema.Section schema = new SchemaReader(Plugins.NONE).read(TelemetryRuleConfiguration.class);
     Origin origin = new Origin.Api(0, "telemetry.rules." + name);
@@ -321,7 +327,8 @@ public final class ConfigurationLoader {
     return listener;
   }
 
-  /// Problems of the file first, in its order; all others stay as they were found.
+  /// Sorts problems in the file first, by position. All other problems keep the order in which they
+  /// were found.
   private static int compare(Origin origin, Origin other) {
     if (origin instanceof Origin.InFile a && other instanceof Origin.InFile b) {
       int byLine = Integer.compare(a.line(), b.line());

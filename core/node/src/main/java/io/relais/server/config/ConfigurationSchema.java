@@ -20,19 +20,19 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
-/// All keys that a node has with its plugins, and what the API may do with them.
+/// Describes all settings of a node and its plugins, and what the API may do with each setting.
 ///
 /// Owner: immutable.
 public final class ConfigurationSchema {
   private static final JsonNode HIDDEN = new StringNode(Setting.SECRET);
 
-  /// Keys that have a call of their own.
+  /// Settings that have a dedicated endpoint, mapped to that endpoint.
   private static final Map<String, String> OWN_CALLS =
       Map.of(
           "authorization.rules", "PUT /api/v1/authorization/rules",
           "rewrite", "PUT /api/v1/rewrite");
 
-  /// Keys and sections that concern one machine, not the whole cluster.
+  /// Settings and sections that are specific to one machine, not to the whole cluster.
   private static final List<String> OF_ONE_NODE =
       List.of(
           "node",
@@ -59,13 +59,14 @@ public final class ConfigurationSchema {
     return plugins;
   }
 
-  /// @param key like `limits.queue-messages` or `listeners.0.bind`
-  /// @return empty: there is no such key, or it is a section that is never left out
+  /// @param key a key such as `limits.queue-messages` or `listeners.0.bind`
+  /// @return empty if there is no such key, or if the key is a section that is always present
   public Optional<KnownKey> key(String key) {
     return key(key, unused -> null);
   }
 
-  /// @param values gives the value of a key `type` around it, which can decide what the key means
+  /// @param values looks up the value of an enclosing section's `type` key, which can determine
+  ///   what the key means
   public Optional<KnownKey> key(String key, Function<String, @Nullable String> values) {
     Schema schema = root;
     Schema.Entry entry = null;
@@ -137,10 +138,10 @@ public final class ConfigurationSchema {
     return null;
   }
 
-  /// Why the API cannot set a key whoever else does or does not, as the end of a sentence that
-  /// begins with the key.
+  /// Returns why the API cannot set a setting, as the end of a sentence that begins with the key.
+  /// The result does not depend on whether another source sets it.
   ///
-  /// @return null: it can
+  /// @return null if the API can set it
   public @Nullable String problemWithSetting(String key) {
     String endpoint = ownCall(key);
     if (endpoint != null) {
@@ -160,7 +161,7 @@ public final class ConfigurationSchema {
     return unknown(key);
   }
 
-  /// The call that sets it, if it is not that of the configuration.
+  /// Returns the dedicated endpoint that sets this setting, or null if there is none.
   static @Nullable String ownCall(String key) {
     return OWN_CALLS.entrySet().stream()
         .filter(
@@ -176,9 +177,10 @@ public final class ConfigurationSchema {
         : "can only be set in the file, in the environment or with an option";
   }
 
-  /// Why the API cannot set a key in a cluster, in the same form.
+  /// Returns why the API cannot set a setting in a cluster, as the end of a sentence that begins
+  /// with the key.
   ///
-  /// @return null if the key can be the same on all nodes
+  /// @return null if the setting can have the same value on all nodes
   public @Nullable String problemWithSharing(String key) {
     boolean isPath = key(key).filter(known -> known.type().endsWith("path")).isPresent();
     return isPath
@@ -189,8 +191,8 @@ public final class ConfigurationSchema {
         : null;
   }
 
-  /// Likewise of a key with a value, which may be a list whose entries hold what only the file may
-  /// set.
+  /// Returns why the API cannot set a setting to this value, or null if it can. Also checks inside
+  /// the value, because list entries may contain settings that only the file may set.
   public @Nullable String problemWithSetting(String key, JsonNode value) {
     String problem = problemWithSetting(key);
     return problem == null
@@ -229,10 +231,11 @@ public final class ConfigurationSchema {
     return any.variant(value.path(Schema.Section.TYPE).asString(null));
   }
 
-  /// The first key in a value of the API that is a [NewKey], or has a type that is. The API stores
-  /// a list or a named entry as one value, so this looks at every key within.
+  /// Returns the first key in a value from the API that is a [NewKey] for the given format, or
+  /// whose type is. The API stores a list or a named entry as one value, so this method checks
+  /// every nested key.
   ///
-  /// @param format the one that the cluster has switched on
+  /// @param format the format that the cluster has enabled
   public Optional<String> newKeyIn(String key, JsonNode value, int format) {
     return newKeyIn(key, value, null, format);
   }
@@ -255,7 +258,8 @@ public final class ConfigurationSchema {
         .findFirst();
   }
 
-  /// The keys of an extension, with those that Relais adds to each one of its kind.
+  /// Returns the settings of an extension, including the settings that Relais adds to every
+  /// extension of that kind.
   public List<PluginKey> keysOf(Extension extension) {
     return sectionOf(root, extension).stream()
         .flatMap(section -> section.entries().stream())
@@ -296,8 +300,8 @@ public final class ConfigurationSchema {
         entry.meaning());
   }
 
-  /// What the API set of a key, as anybody may see it: without secrets, which it could set once,
-  /// and with URLs of services shortened.
+  /// Returns a value that was set through the API, in a form that anybody may see. Secrets, which
+  /// the API could set in the past, are hidden, and URLs of services are shortened.
   public JsonNode shown(String key, JsonNode value) {
     return problemWithSetting(key) == null ? shown(schema(key), value) : HIDDEN;
   }
@@ -329,7 +333,7 @@ public final class ConfigurationSchema {
     return value.isString() ? new StringNode(WebService.shown(value.stringValue())) : value;
   }
 
-  /// @param key of no entry of a list
+  /// @param key a key that is not inside a list entry
   Schema schema(String key) {
     Schema schema = root;
     for (String step : path(key)) {
@@ -341,7 +345,7 @@ public final class ConfigurationSchema {
     return schema;
   }
 
-  /// Whether the key is a section under a name of the user, like `telemetry.rules.plant`.
+  /// Whether the key refers to a section with a user-chosen name, such as `telemetry.rules.plant`.
   boolean isNamedEntry(String key) {
     return key(key).filter(known -> key.equals(known.list())).isPresent() && isSection(key);
   }

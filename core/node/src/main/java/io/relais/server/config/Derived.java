@@ -5,10 +5,11 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// A default that depends on other keys or on the machine. [DerivedDefaults] computes it.
+/// Marks a setting whose default depends on other settings or on the machine. [DerivedDefaults]
+/// computes the default.
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 @interface Derived {
-  /// The default in words.
+  /// A description of the default, for users.
   String value();
 }

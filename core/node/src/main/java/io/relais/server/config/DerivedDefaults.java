@@ -10,13 +10,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/// Defaults that depend on the machine or on other keys of the same section.
+/// Computes defaults that depend on the machine or on other settings in the same section.
 final class DerivedDefaults {
   private DerivedDefaults() {}
 
-  /// `others` are the section's other values, by key; those that are wrong or absent are not in it.
+  /// Computes the default of a setting.
   ///
-  /// @param written the keys of the section that do not have their default
+  /// @param others the section's other values by key, without invalid or absent values
+  /// @param written the keys in the section that were set explicitly
   static Object of(
       Class<? extends Record> section,
       String key,
@@ -69,8 +70,8 @@ final class DerivedDefaults {
     return name.isEmpty() ? "relais" : name.substring(0, Math.min(64, name.length()));
   }
 
-  /// The kernel's file first: `InetAddress` may ask DNS, which costs seconds where it does not
-  /// answer.
+  /// Tries the kernel's file first, because `InetAddress` may query DNS, which takes seconds if the
+  /// DNS server does not respond.
   private static String hostName() {
     try {
       return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();

@@ -37,8 +37,8 @@ public record DiscoveryConfiguration(
     return node.matches(".+-(0|[1-9]\\d*)");
   }
 
-  /// The names of the nodes that create the cluster. They differ from this one only in their
-  /// number.
+  /// Returns the names of the nodes that create the cluster. They differ from `node` only in their
+  /// numeric suffix.
   public List<String> founders(String node) {
     String stem = node.substring(0, node.lastIndexOf('-') + 1);
     return IntStream.range(0, nodes).mapToObj(number -> stem + number).toList();

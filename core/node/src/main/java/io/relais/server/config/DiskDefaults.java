@@ -4,7 +4,8 @@ import io.relais.spi.Units;
 import java.io.File;
 import java.util.Map;
 
-/// Lowers the reserve of the disk and its alarm on a volume of less than 4 GiB.
+/// Lowers the defaults of the disk reserve and of the free space alarm on a volume smaller than 4
+/// GiB.
 final class DiskDefaults {
   private static final long LARGE_BYTES = 4L << 30;
 
@@ -17,7 +18,7 @@ final class DiskDefaults {
     while (!folder.exists() && folder.getParentFile() != null) {
       folder = folder.getParentFile();
     }
-    // Rounded, because some file systems report another size from minute to minute.
+    // Rounded, because the size that some file systems report changes from minute to minute.
     long total = Long.highestOneBit(folder.getTotalSpace() / 4 * 5);
     if (total == 0 || total >= LARGE_BYTES) {
       return;

@@ -1,17 +1,17 @@
 package io.relais.server.config;
 
-/// When a changed key takes effect.
+/// When a change to a setting takes effect.
 public enum Effect {
-  /// At once, for clients that are connected too.
+  /// Immediately, including for clients that are already connected.
   NOW,
   /// For clients that connect from now on.
   CONNECT,
-  /// At once, and the listener that it belongs to begins anew.
+  /// Immediately, by restarting the listener that the setting belongs to.
   LISTENER,
-  /// When the node starts the next time.
+  /// At the next start of the node.
   RESTART;
 
-  /// As documents and the API say it.
+  /// Returns the name that the documentation and the API use.
   public String word() {
     return Spelling.kebab(this);
   }

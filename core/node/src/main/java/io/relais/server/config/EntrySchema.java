@@ -7,7 +7,7 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/// The keys of one entry in a section like `bridges` or `listeners`.
+/// The schema of one entry in a section such as `bridges` or `listeners`.
 ///
 /// Owner: immutable.
 public final class EntrySchema {
@@ -24,7 +24,7 @@ public final class EntrySchema {
     this.isList = isList;
   }
 
-  /// @return empty if the section has no entries, or its plugin is missing
+  /// @return empty if the section is not a list or map of entries, or if its plugin is missing
   public static Optional<EntrySchema> of(ConfigurationSchema whole, String section) {
     Schema schema = whole.root.entry(section).map(Schema.Entry::schema).orElse(null);
     if (schema instanceof Schema.Many(Schema.Section element)) {
@@ -39,7 +39,7 @@ public final class EntrySchema {
     return isList;
   }
 
-  /// Inner keys are like `tls.key` and `topics.0.filter`.
+  /// Returns the entry's keys. Nested keys have the form `tls.key` or `topics.0.filter`.
   public List<PluginKey> keys() {
     return keys(element, "");
   }
@@ -70,11 +70,12 @@ public final class EntrySchema {
     return keys;
   }
 
-  /// Reads an entry from the API. It gets nothing from a saved entry of the same name, so no secret
-  /// can go to another address.
+  /// Parses an entry from the API. Nothing is inherited from a saved entry of the same name, so a
+  /// saved secret cannot be sent to another address.
   ///
-  /// @return the record of its keys
-  /// @throws InvalidConfiguration also if it has a key that only the file may set
+  /// @return the settings record of the entry
+  /// @throws InvalidConfiguration if the entry is invalid, or contains a setting that only the file
+  ///   may set
   public Object read(String name, JsonNode value) {
     String step = isList ? "0" : name;
     String key = isList ? section : section + "." + name;

@@ -1,5 +1,6 @@
 package io.relais.server.config;
 
-/// A record with the keys of a feature. If a built-in [io.relais.spi.Plugin] lists it, it becomes
-/// an optional section of the configuration, which [Configuration#features] has under that name.
+/// Marks a record that holds the settings of a feature. If a built-in [io.relais.spi.Plugin] lists
+/// the record, it becomes an optional section of the configuration, and is available under the
+/// section's name in [Configuration#features].
 public interface FeatureKeys {}

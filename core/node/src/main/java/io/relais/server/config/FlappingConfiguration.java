@@ -5,7 +5,7 @@ import io.relais.spi.SetBy;
 import io.relais.spi.Violations;
 import java.time.Duration;
 
-/// How often a client id may connect before it is banned for a while.
+/// How often a client ID may connect before it is temporarily banned.
 public record FlappingConfiguration(
     @Key(
             value =

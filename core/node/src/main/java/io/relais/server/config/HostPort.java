@@ -4,8 +4,8 @@ import java.net.InetSocketAddress;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A host, by name or address, and a port. An IPv6 address is kept without its brackets. Nothing is
-/// resolved here.
+/// A host name or address, and a port. An IPv6 address is stored without its brackets. This class
+/// never resolves names.
 public record HostPort(String host, int port) {
 
   private static final Pattern WRITTEN =
@@ -35,8 +35,8 @@ public record HostPort(String host, int port) {
         six == null ? written.group("name") : six, Integer.parseInt(written.group("port")));
   }
 
-  /// Whether only this machine can reach it; judged by the text, so that only the name `localhost`
-  /// counts.
+  /// Whether the host is a loopback address. The host is not resolved, so `localhost` is the only
+  /// name that counts.
   public boolean isLoopback() {
     return host.equals("localhost")
         || host.matches("127(\\.\\d{1,3}){3}")
@@ -48,7 +48,7 @@ public record HostPort(String host, int port) {
     return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
   }
 
-  /// It is resolved when it is connected to.
+  /// Returns an unresolved address, which is resolved only when a connection is made.
   public InetSocketAddress unresolved() {
     return InetSocketAddress.createUnresolved(host, port);
   }

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A service that knows clients.
+/// Settings for an HTTP service that authenticates clients.
 public record HttpConfiguration(
     @Key(
             "URL of the service: `https`, or `http` on this machine. Relais sends a POST request for"

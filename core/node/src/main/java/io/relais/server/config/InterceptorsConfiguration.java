@@ -4,8 +4,8 @@ import io.relais.spi.Embedded;
 import io.relais.spi.Interceptor;
 import java.util.Map;
 
-/// The section `interceptors`.
+/// The `interceptors` section.
 ///
-/// @param byName in the order in which they run
+/// @param byName the interceptors, in the order in which they run
 public record InterceptorsConfiguration(
     @Embedded(fileOnly = true) Map<String, Interceptor.Settings> byName) {}

@@ -3,7 +3,7 @@ package io.relais.server.config;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Thrown when a configuration cannot be used, with everything that is wrong with it.
+/// Thrown when a configuration cannot be used. It lists all problems found.
 public final class InvalidConfiguration extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Signed tokens (JWT) as passwords.
+/// Settings for accepting signed tokens (JWT) as passwords.
 public record JwtConfiguration(
     @Key(value = "Which field of CONNECT contains the token.", defaultValue = "password")
         TokenFrom from,
@@ -133,7 +133,7 @@ public record JwtConfiguration(
     violations.throwIfAny();
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   public JwtConfiguration(
       TokenFrom from,
       @Nullable Path hmacSecretFile,
@@ -177,7 +177,7 @@ public record JwtConfiguration(
     return jwks.contains("://");
   }
 
-  /// Where the set of keys is, if not in a file.
+  /// Returns the URL of the key set, or null if `jwks` is not set or is a file.
   public @Nullable URI jwksUrl() {
     return jwks != null && isUrl(jwks) ? URI.create(jwks) : null;
   }

@@ -3,13 +3,13 @@ package io.relais.server.config;
 import io.relais.spi.SetBy;
 import org.jspecify.annotations.Nullable;
 
-/// What can be said of a key without a value.
+/// The metadata of a setting, independent of its value.
 ///
-/// @param list the list or named entry that it is or belongs to, which the API sets as a whole;
-///   null: none
-/// @param type as in `docs/configuration.md`
-/// @param unit `bytes` or `seconds`, that of plain numbers; null: it has none
-/// @param standard the default as it would be written, or in words; null: there is none
+/// @param list the list or named entry that the setting is or belongs to, which the API sets as a
+///   whole; null if there is none
+/// @param type the type, as shown in `docs/configuration.md`
+/// @param unit the unit of a plain number, `bytes` or `seconds`; null if there is none
+/// @param standard the default, as a value or as a description; null if there is none
 /// @param format see [NewKey]
 public record KnownKey(
     String key,

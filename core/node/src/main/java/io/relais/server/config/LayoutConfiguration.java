@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of a data rule that say where things are in a payload.
+/// The settings of a data rule that describe the layout of a payload.
 public record LayoutConfiguration(
     @Key(value = "Payload format. See [payloads.md](payloads.md).", defaultValue = "auto")
         Format format,

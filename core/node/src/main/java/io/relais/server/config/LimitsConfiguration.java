@@ -8,7 +8,8 @@ import io.relais.spi.Violations;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// What is bounded, and by how much. Each limit is of one node; where it says so, of one session.
+/// The `limits` section. Each limit applies per node, unless its description says that it applies
+/// per session.
 public record LimitsConfiguration(
     @Key(
             value =
@@ -201,7 +202,8 @@ public record LimitsConfiguration(
         @Nullable Boolean tenantEviction)
     implements BrokerSettings.Limits {
 
-  /// A session that never expires, as MQTT 5 writes it: [MQTT 5.0, 3.1.2.11.2].
+  /// The MQTT 5 session expiry interval that means that a session never expires: [MQTT 5.0,
+  /// 3.1.2.11.2].
   public static final Duration NEVER = Units.NEVER;
 
   /// The largest Remaining Length.
@@ -250,7 +252,7 @@ public record LimitsConfiguration(
     violations.throwIfAny();
   }
 
-  /// As in release 1.1.0.
+  /// Kept for compatibility with release 1.1.0.
   public LimitsConfiguration(
       int payloadBytes,
       int queueMessages,
@@ -306,7 +308,7 @@ public record LimitsConfiguration(
         null);
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   public LimitsConfiguration(
       int payloadBytes,
       int queueMessages,
@@ -355,7 +357,7 @@ public record LimitsConfiguration(
         rates);
   }
 
-  /// As in release ee8dce79.
+  /// Kept for compatibility with release ee8dce79.
   public LimitsConfiguration(
       int payloadBytes,
       int queueMessages,
@@ -412,8 +414,8 @@ public record LimitsConfiguration(
     return topicAliasOutbound == null ? topicAlias : topicAliasOutbound;
   }
 
-  /// The largest packet that a broker with payloads of at most `payloadBytes` takes, fixed header
-  /// included.
+  /// Returns the maximum packet size, including the fixed header, for a payload limit of
+  /// `payloadBytes`.
   public static int maximumPacketBytes(int payloadBytes) {
     return Math.toIntExact(
         Math.min((long) payloadBytes + HEADROOM_BYTES, REMAINING_LENGTH_MAX + 5L));

@@ -146,7 +146,8 @@ public record ListenerConfiguration(
 
   static final String ALL = "all";
 
-  /// The store and `authentication.password-file`.
+  /// The name of the source that consists of the users in the store and in
+  /// `authentication.password-file`.
   static final String USERS = "users";
 
   public ListenerConfiguration {
@@ -256,7 +257,7 @@ public record ListenerConfiguration(
     violations.throwIfAny();
   }
 
-  /// As in release 1.1.0.
+  /// Kept for compatibility with release 1.1.0.
   public ListenerConfiguration(
       String bind,
       Transport transport,
@@ -314,7 +315,8 @@ public record ListenerConfiguration(
         TlsRecords.BYTES_DEFAULT);
   }
 
-  /// For all clients, under the IDs that they choose.
+  /// Creates a listener that does not require a tenant, and lets clients keep the IDs that they
+  /// choose.
   public ListenerConfiguration(
       String bind,
       Transport transport,
@@ -369,7 +371,7 @@ public record ListenerConfiguration(
         false);
   }
 
-  /// As in release 1.0.0.
+  /// Kept for compatibility with release 1.0.0.
   public ListenerConfiguration(
       String bind,
       Transport transport,
@@ -420,7 +422,7 @@ public record ListenerConfiguration(
         false);
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   public ListenerConfiguration(
       String bind,
       Transport transport,
@@ -458,7 +460,7 @@ public record ListenerConfiguration(
         null);
   }
 
-  /// As in release ee8dce79.
+  /// Kept for compatibility with release ee8dce79.
   public ListenerConfiguration(
       String bind,
       Transport transport,
@@ -497,13 +499,13 @@ public record ListenerConfiguration(
         null);
   }
 
-  /// How access rules, log lines and metrics call this listener.
+  /// Returns the name that identifies this listener in access rules, logs and metrics.
   @Override
   public String name() {
     return name != null ? name : Spelling.kebab(transport) + "://" + bind + path;
   }
 
-  /// The address of any transport but `unix`.
+  /// Returns the bind address. Not valid for the `unix` transport.
   public HostPort hostPort() {
     return HostPort.parse(bind);
   }
@@ -513,28 +515,28 @@ public record ListenerConfiguration(
     return allowAnonymous || (allowLocalAnonymous && !proxyProtocol);
   }
 
-  /// Whether no client needs a user name.
+  /// Whether all clients, including remote clients, may connect without a user name.
   public boolean acceptsRemoteAnonymous() {
     return allowAnonymous
         && (allowRemoteAnonymous || transport == Transport.UNIX && !proxyProtocol);
   }
 
-  /// Whether its certificate comes from the section `acme`.
+  /// Whether this listener's certificate comes from the `acme` section.
   public boolean usesAcme() {
     return tls != null && tls.acme();
   }
 
-  /// Whether only this machine can reach it.
+  /// Whether this listener is reachable only from this machine.
   public boolean isLocal() {
     return transport == Transport.UNIX || hostPort().isLoopback();
   }
 
-  /// What acknowledgements stand for here, when `mqtt` holds where the listener says nothing.
+  /// Returns this listener's acknowledgement level, falling back to the level in `mqtt`.
   public Acknowledge acknowledge(MqttConfiguration mqtt) {
     return acknowledge == null ? mqtt.acknowledge() : acknowledge;
   }
 
-  /// The largest payload here, when `limits` holds where the listener says nothing.
+  /// Returns this listener's maximum payload size, falling back to the limit in `limits`.
   public int payloadBytes(LimitsConfiguration limits) {
     return payloadBytes == 0 ? limits.payloadBytes() : payloadBytes;
   }

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Finds the settings that name a listener that does not exist. A misspelled listener would let the
-/// clients of a tenant see all tenants, and make a rule deny nothing.
+/// Finds settings that name a nonexistent listener. A misspelled listener name would let a tenant's
+/// clients see all tenants, and would make a deny rule ineffective.
 ///
 /// [Configuration] does not check this itself, because an isolated copy of a backup must start
 /// without the listeners of the original node.
@@ -45,11 +45,11 @@ final class ListenerReferences {
     return unknown;
   }
 
-  /// The `tenants-only` settings that default to true on an isolated copy, because its listeners
-  /// may be substitutes. On the original node, a client may have got its tenant from a listener
-  /// that is now missing, or may have been refused by that listener.
+  /// Returns the `tenants-only` settings that default to true on an isolated copy, because the
+  /// copy's listeners may be substitutes. On the original node, a client may have got its tenant
+  /// from a listener that is now missing, or may have been refused by that listener.
   ///
-  /// @param settings of the copy, with their origins
+  /// @param settings the settings of the copy, with their origins
   static List<String> tenantsOnlyByDefault(
       Configuration copy, RecordedTenants recorded, List<Setting> settings) {
     if (copy.tenants().isEmpty() && !recorded.hasMembers()) {

@@ -5,11 +5,11 @@ import io.relais.spi.Violations;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A configuration, what each key is and why, and what looks wrong about it but does no harm.
+/// A loaded configuration, with the value and origin of each setting, and any warnings.
 ///
-/// @param sources that it was read from, which can be read again
-/// @param schema the keys that there are, and the plugins that bring some of them
-/// @param files what the files of the sources contained; null if a program has created this record
+/// @param sources the sources that the configuration was read from, which can be read again
+/// @param schema the available settings, and the plugins that provide some of them
+/// @param files the contents of the source files, or null if a program has created this record
 public record Loaded(
     Configuration configuration,
     List<Setting> settings,
@@ -20,7 +20,7 @@ public record Loaded(
   public Loaded {
     settings = List.copyOf(settings);
     warnings = List.copyOf(warnings);
-    // The loader has checked what it read, but a program can make its own configuration.
+    // The loader has already run this check, but a program can create its own configuration.
     if (files == null && !configuration.usesIsolatedCopy()) {
       var violations = new Violations();
       ListenerReferences.unknownIn(configuration)
@@ -29,7 +29,7 @@ public record Loaded(
     }
   }
 
-  /// As in release 1.1.0.
+  /// Kept for compatibility with release 1.1.0.
   public Loaded(
       Configuration configuration,
       List<Setting> settings,
@@ -39,7 +39,7 @@ public record Loaded(
     this(configuration, settings, warnings, sources, schema, null);
   }
 
-  /// With the plugins on the class path.
+  /// Uses the schema of the plugins on the class path.
   public Loaded(
       Configuration configuration,
       List<Setting> settings,
@@ -49,21 +49,22 @@ public record Loaded(
         configuration, settings, warnings, sources, new ConfigurationSchema(Plugins.onClassPath()));
   }
 
-  /// Reads the sources again. The plugins stay.
+  /// Reads the sources again, without reloading the plugins.
   ///
-  /// @throws InvalidConfiguration with everything that is wrong
+  /// @throws InvalidConfiguration with all problems found
   public Loaded again(Stored stored) {
     return ConfigurationLoader.load(sources, stored, unused -> schema);
   }
 
-  /// The same sources with other values from the API. Does not read the configuration file.
+  /// Combines the same sources with different values from the API. Does not read the configuration
+  /// file again.
   ///
-  /// @throws InvalidConfiguration with everything that is wrong
+  /// @throws InvalidConfiguration with all problems found
   public Loaded withStored(Stored stored) {
     return withStored(stored, RecordedTenants.NONE);
   }
 
-  /// The same for a node that may be an isolated copy.
+  /// Like `withStored(stored)`, but for a node that may be an isolated copy.
   public Loaded withStored(Stored stored, RecordedTenants recorded) {
     return ConfigurationLoader.load(sources, files, stored, recorded, true, unused -> schema);
   }

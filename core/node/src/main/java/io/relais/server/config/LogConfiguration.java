@@ -21,7 +21,7 @@ public record LogConfiguration(
                     + " brokers, and in installations created by 1.2.0 or earlier unless they use `--lan`.",
             defaultValue = "true")
         boolean refusals) {
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   public LogConfiguration(LogLevel level) {
     this(
         level,

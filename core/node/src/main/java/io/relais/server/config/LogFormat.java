@@ -1,6 +1,6 @@
 package io.relais.server.config;
 
-/// How the log writes an event. Either way, it begins on a new line.
+/// The format of log events. In both formats, each event begins on a new line.
 public enum LogFormat {
   TEXT,
   JSON

@@ -3,7 +3,7 @@ package io.relais.server.config;
 import io.relais.spi.Key;
 import org.jspecify.annotations.Nullable;
 
-/// The levels of components. Null: `log.level` applies.
+/// The log levels of individual components. If a level is null, `log.level` applies.
 public record LogLevelsConfiguration(
     @Key("Connections, sessions and messages. Default: `log.level`.") @Nullable LogLevel mqtt,
     @Key("Sockets, TLS and WebSocket. Default: `log.level`.") @Nullable LogLevel listeners,

@@ -1,7 +1,7 @@
 package io.relais.server.config;
 
-/// A node of a cluster by its name, with the address where the others reach it. In a file it is an
-/// entry `NAME: HOST:PORT` of a section, elsewhere `NAME=HOST:PORT`.
+/// The name of a cluster node, and the address at which the other nodes reach it. It is written as
+/// a `NAME: HOST:PORT` map entry in a file, and as `NAME=HOST:PORT` elsewhere.
 public record Member(String name, HostPort at) {
   static Member parse(String text) {
     int equals = text.indexOf('=');

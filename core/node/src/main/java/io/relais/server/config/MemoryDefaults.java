@@ -3,8 +3,8 @@ package io.relais.server.config;
 import io.relais.spi.Units;
 import org.jspecify.annotations.Nullable;
 
-/// Lowers the size of the store's cache on a machine with less than 1 GiB, which the size of the
-/// heap reveals.
+/// Lowers the default size of the store's cache on a machine with less than 1 GiB of memory, as
+/// inferred from the heap size.
 final class MemoryDefaults {
   private static final String CACHE = "limits.store-cache-bytes";
   private static final long LARGE_HEAP_BYTES = 512 << 20;

@@ -108,7 +108,7 @@ public record MqttConfiguration(
     violations.throwIfAny();
   }
 
-  /// As in release 1.1.0.
+  /// Kept for compatibility with release 1.1.0.
   public MqttConfiguration(
       SharedSubscriptionPolicy sharedSubscriptionPolicy,
       Duration sysInterval,
@@ -135,7 +135,7 @@ public record MqttConfiguration(
         null);
   }
 
-  /// As in release 1.0.0.
+  /// Kept for compatibility with release 1.0.0.
   public MqttConfiguration(
       SharedSubscriptionPolicy sharedSubscriptionPolicy,
       Duration sysInterval,
@@ -159,7 +159,7 @@ public record MqttConfiguration(
         SubscriptionIdentifiers.AUTO);
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   public MqttConfiguration(
       SharedSubscriptionPolicy sharedSubscriptionPolicy,
       Duration sysInterval,

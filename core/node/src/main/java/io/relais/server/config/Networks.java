@@ -2,7 +2,7 @@ package io.relais.server.config;
 
 import io.relais.broker.access.AddressRange;
 
-/// Judges addresses and networks in CIDR notation.
+/// Validates addresses and networks in CIDR notation.
 final class Networks {
   private Networks() {}
 

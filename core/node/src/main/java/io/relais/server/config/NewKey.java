@@ -5,12 +5,12 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Marks a key, or the settings of an extension, that nodes of an earlier cluster format do not
-/// know. Such a node would ignore all values of the API because of it. So the API refuses it until
-/// the cluster is finalized.
+/// Marks a setting, or the settings of an extension, that nodes with an earlier cluster format do
+/// not know. An unknown setting would make such a node ignore all values set through the API. The
+/// API therefore refuses the setting until the cluster is finalized.
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.RECORD_COMPONENT, ElementType.TYPE})
 public @interface NewKey {
-  /// The first cluster format that has it.
+  /// The first cluster format that supports the setting.
   int value();
 }

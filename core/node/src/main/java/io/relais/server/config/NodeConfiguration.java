@@ -5,7 +5,7 @@ import io.relais.spi.SetBy;
 import io.relais.spi.Violations;
 import java.nio.charset.StandardCharsets;
 
-/// Who this node is.
+/// The identity of this node.
 public record NodeConfiguration(
     @Key(
             value =

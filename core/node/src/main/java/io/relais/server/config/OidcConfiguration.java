@@ -56,7 +56,7 @@ public record OidcConfiguration(
                     + " only at sign-in.",
             defaultValue = "2m")
         Duration recheck) {
-  /// As in release 1.0.0.
+  /// Kept for compatibility with release 1.0.0.
   public OidcConfiguration(
       String issuer,
       String clientId,
@@ -127,9 +127,10 @@ public record OidcConfiguration(
     violations.require(problem == null, key, String.valueOf(problem), "insecure");
   }
 
-  /// The highest role of these groups; null: they have none.
+  /// Returns the highest role that any of these groups has, or null if none of them has a role.
   public @Nullable Role roleOf(List<String> given) {
-    // Keycloak sends paths. A subgroup of the same name is another group.
+    // Keycloak sends group paths. Strip only the leading slash, because a subgroup with the same
+    // name is a different group.
     List<String> groups =
         given.stream().flatMap(group -> Stream.of(group, group.replaceFirst("^/", ""))).toList();
     if (groups.stream().anyMatch(administrators::contains)) {
@@ -141,13 +142,13 @@ public record OidcConfiguration(
     return groups.stream().anyMatch(viewers::contains) ? Role.VIEWER : null;
   }
 
-  /// The page to which the provider sends people back.
+  /// Returns the page to which the provider redirects users after they sign in.
   public String redirectUri() {
     return dashboardUrl.replaceFirst("/$", "") + "/sso";
   }
 
   @Override
   public String toString() {
-    return "OidcConfiguration[" + issuer + "]"; // no secret in logs
+    return "OidcConfiguration[" + issuer + "]"; // keeps the client secret out of logs
   }
 }

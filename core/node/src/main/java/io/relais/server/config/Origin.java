@@ -3,7 +3,7 @@ package io.relais.server.config;
 /// Where a value comes from.
 public sealed interface Origin {
 
-  /// Nobody said anything.
+  /// The default value, because no source has set the setting.
   record Standard() implements Origin {
     @Override
     public String toString() {
@@ -11,7 +11,7 @@ public sealed interface Origin {
     }
   }
 
-  /// Line and column count from 1.
+  /// A position in the configuration file. Line and column numbers start at 1.
   record InFile(String file, int line, int column) implements Origin {
     @Override
     public String toString() {
@@ -27,10 +27,10 @@ public sealed interface Origin {
     }
   }
 
-  /// A change by the API, which is kept in the store.
+  /// A value that was set through the API, and is kept in the store.
   ///
-  /// @param revision of the changes, as they stand
-  /// @param key that was set, like `listeners` for `listeners.0.bind`
+  /// @param revision the number of the current revision
+  /// @param key the key that was set, such as `listeners` for `listeners.0.bind`
   record Api(long revision, String key) implements Origin {
     @Override
     public String toString() {

@@ -5,7 +5,7 @@ import io.relais.spi.Violations;
 import java.time.Duration;
 import java.util.List;
 
-/// Where metrics are sent by OpenTelemetry's protocol.
+/// Settings for exporting metrics with the OpenTelemetry protocol (OTLP).
 public record OtlpConfiguration(
     @Key("URL for metrics, like `http://127.0.0.1:4318/v1/metrics`.") String url,
     @Key(value = "How often to send metrics, 1s to 1h.", defaultValue = "60s") Duration interval,
@@ -47,7 +47,7 @@ public record OtlpConfiguration(
     violations.throwIfAny();
   }
 
-  /// As in release 1.0.0.
+  /// Kept for compatibility with release 1.0.0.
   public OtlpConfiguration(String url, Duration interval, List<String> headers) {
     this(url, interval, headers, Encoding.JSON);
   }

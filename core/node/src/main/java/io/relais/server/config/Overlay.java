@@ -14,11 +14,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Lays single values, named by paths, over what a file says.
+/// Merges individual values, each identified by a path, into the values from the configuration
+/// file.
 ///
-/// Owner: one loading.
+/// Owner: one load of the configuration.
 final class Overlay {
-  /// Variables that begin with `RELAIS_` and are no keys.
+  /// Environment variables that begin with `RELAIS_` but are not settings.
   private static final List<String> NOT_KEYS =
       List.of(
           "RELAIS_JVM_OPTIONS",
@@ -32,7 +33,7 @@ final class Overlay {
           "RELAIS_KEY",
           "RELAIS_URL");
 
-  /// What Kubernetes sets in each pod for a service whose name begins with `relais`.
+  /// The variables that Kubernetes sets in each pod for a service whose name begins with `relais`.
   private static final Pattern OF_KUBERNETES =
       Pattern.compile("RELAIS_(.*_)?(SERVICE_(HOST|PORT.*)|PORT(_\\d+_(TCP|UDP).*)?)");
 
@@ -52,7 +53,7 @@ final class Overlay {
     this.problems = problems;
   }
 
-  /// Lays `over` on the table: sections are merged, everything else replaced.
+  /// Merges `over` into the table. Sections are merged, and all other values are replaced.
   void merge(Value.Table over) {
     merge(table, over);
   }
@@ -72,8 +73,8 @@ final class Overlay {
             });
   }
 
-  /// What the API changed. What it could not change today, perhaps since another version did, is
-  /// left out.
+  /// Adds the values set through the API. Values that the API cannot set in this version, perhaps
+  /// stored by another version, are skipped with a warning.
   void stored(Stored stored, List<String> warnings) {
     stored
         .values()
@@ -91,14 +92,16 @@ final class Overlay {
             });
   }
 
-  /// Variables and options change single settings of a tenant that the API has set. They replace
-  /// any other named entry as a whole, because they must give all its required settings anyway, and
-  /// the API must not choose where their secrets go.
+  /// Whether a key belongs to a tenant. Environment variables and options can change individual
+  /// settings of a tenant that was set through the API. They replace any other named entry as a
+  /// whole, because they must supply all its required settings anyway, and the API must not choose
+  /// where their secrets are sent.
   static boolean isTenant(String key) {
     return key.startsWith("tenants.");
   }
 
-  /// Adds named entries of the API where the name is still free.
+  /// Adds the named entries that were set through the API, unless an entry with the same name
+  /// already exists.
   void storedEntries(Stored stored, Predicate<String> selected, List<String> warnings) {
     new TreeMap<>(stored.values())
         .forEach(
@@ -206,7 +209,7 @@ final class Overlay {
     put(List.of(key.split("\\.")), value, new Origin.Standard());
   }
 
-  /// One `KEY=VALUE` of `--set`.
+  /// Applies one `KEY=VALUE` argument of `--set`.
   void set(String assignment) {
     int equals = assignment.indexOf('=');
     Origin origin =
@@ -221,7 +224,7 @@ final class Overlay {
         origin);
   }
 
-  /// Replaces the list of listeners by `[TRANSPORT://]HOST:PORT[/PATH]` each.
+  /// Replaces the list of listeners. Each address has the form `[TRANSPORT://]HOST:PORT[/PATH]`.
   void listen(List<String> addresses) {
     List<Value> items = new ArrayList<>();
     for (String address : addresses) {
@@ -247,7 +250,7 @@ final class Overlay {
     to.entries().put(name, new Value.Named(origin, new Value.Text(text, origin)));
   }
 
-  /// Walks down to the last step of `path`, making sections and list entries where there are none.
+  /// Sets the value at `path`, creating missing sections and list entries on the way.
   private void put(List<String> path, String text, Origin origin) {
     Schema schema = root;
     Value.Table within = table;
@@ -258,7 +261,7 @@ final class Overlay {
       } else if (schema instanceof Schema.Section section && section.entry(name).isPresent()) {
         schema = section.entry(name).get().schema();
       } else {
-        // The binder knows how to say what is wrong with it, and what was meant.
+        // Add the unknown key anyway. The binder reports it, and suggests the intended key.
         within.entries().put(name, new Value.Named(origin, new Value.Text(text, origin)));
         return;
       }
@@ -349,7 +352,7 @@ final class Overlay {
     }
   }
 
-  /// The path that the words of an environment variable stand for: `_` stands for `.` and for `-`.
+  /// Converts the name of an environment variable into a path. An `_` can stand for `.` or for `-`.
   private static Optional<List<String>> path(Schema schema, @Nullable Value present, String rest) {
     return switch (schema) {
       case Schema.One unused -> Optional.empty();
@@ -388,7 +391,8 @@ final class Overlay {
     };
   }
 
-  /// Prefers a name that exists. A new name is in lower case, with `-` for `_`.
+  /// Resolves the path within a named entry, preferring an existing name. A new name is converted
+  /// to lower case, with `-` in place of `_`.
   private static Optional<List<String>> namedPath(
       Schema.Named named, @Nullable Value present, String rest) {
     List<String> names = new ArrayList<>();
@@ -440,7 +444,8 @@ final class Overlay {
     }
   }
 
-  /// So that entry 2 of a list comes before entry 10, which may only be set after it.
+  /// Pads numbers for sorting, so that list entry 2 is set before entry 10. List entries must be
+  /// added in order.
   private static String withPaddedNumbers(String name) {
     return Pattern.compile("\\d+")
         .matcher(name)
@@ -467,7 +472,8 @@ final class Overlay {
     }
   }
 
-  /// What has been written for a key so far, or for a section around it that is no table.
+  /// Returns the value set for a key so far, or null. If an enclosing section has a value that is
+  /// not a table, returns that value instead.
   @Nullable Value written(String key) {
     Value found = table;
     for (String step : ConfigurationSchema.path(key)) {

@@ -1,8 +1,9 @@
 package io.relais.server.config;
 
-/// One thing that is wrong with a configuration. `message` is a sentence without its full stop.
+/// One error in a configuration. `message` is a sentence without the final period.
 public record Problem(Origin origin, String message) {
-  /// `--set KEY` and a message that begins with the key say it once.
+  /// Avoids repeating the key if the origin is `--set KEY` and the message begins with the same
+  /// key.
   @Override
   public String toString() {
     if (origin instanceof Origin.Standard) {

@@ -27,7 +27,8 @@ public record ProxyConfiguration(
     violations.throwIfAny();
   }
 
-  /// @throws IllegalArgumentException with the end of a sentence, which does not quote a password
+  /// @throws IllegalArgumentException if the URL is invalid. The message is the end of a sentence,
+  ///   and never quotes a password
   public static InetSocketAddress address(String url) {
     if (url.contains("@")) {
       throw new IllegalArgumentException(

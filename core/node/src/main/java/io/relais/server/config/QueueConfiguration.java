@@ -14,7 +14,7 @@ public record QueueConfiguration(
     violations.throwIfAny();
   }
 
-  /// The filter of a queue or a stream.
+  /// Validates the filter of a queue or a stream.
   static void checkFilter(Violations violations, String filter) {
     String problem = Topics.problemWithFilter(filter);
     violations.require(problem == null, "filter", "is not a topic filter: " + problem);

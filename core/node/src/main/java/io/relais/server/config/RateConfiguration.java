@@ -5,7 +5,7 @@ import io.relais.spi.Key;
 import io.relais.spi.SetBy;
 import io.relais.spi.Violations;
 
-/// How much of each kind is taken within a second.
+/// Per-second rate limits for connections, messages, bytes and subscriptions.
 public record RateConfiguration(
     @Key(
             value =

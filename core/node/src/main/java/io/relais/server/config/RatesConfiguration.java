@@ -3,7 +3,7 @@ package io.relais.server.config;
 import io.relais.broker.rate.RateSettings;
 import io.relais.spi.Key;
 
-/// How fast clients may be. All of these hold beside each other.
+/// The rate limits for clients. All of these limits apply at the same time.
 public record RatesConfiguration(
     @Key("Limits for each client ID.") RateConfiguration client,
     @Key(

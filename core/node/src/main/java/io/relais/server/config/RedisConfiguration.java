@@ -3,7 +3,7 @@ package io.relais.server.config;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that `authentication.redis` had in release ee8dce79.
+/// The settings that `authentication.redis` had in release ee8dce79.
 public record RedisConfiguration(
     String url,
     String key,

@@ -4,7 +4,7 @@ import io.relais.node.extension.Plugins;
 import java.util.Arrays;
 import java.util.List;
 
-/// Writes `docs/configuration.md` from the records.
+/// Generates `docs/configuration.md` from the configuration records.
 public final class Reference {
   private final ConfigurationSchema keys;
 
@@ -12,7 +12,7 @@ public final class Reference {
     this.keys = keys;
   }
 
-  /// The whole page, as Markdown, with the plugins on the class path.
+  /// Returns the whole page as Markdown, including the settings of the plugins on the class path.
   public static String markdown() {
     return new Reference(new ConfigurationSchema(Plugins.onClassPath())).page();
   }

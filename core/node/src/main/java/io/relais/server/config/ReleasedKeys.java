@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Released programs read and give keys that plugins own. The kernel does not know the records of
-/// plugins, so it finds those keys by name.
+/// Supports programs written for earlier releases, which read and pass settings that now belong to
+/// plugins. The kernel does not know the plugins' records, so it finds these settings by name.
 final class ReleasedKeys {
   private ReleasedKeys() {}
 
@@ -20,7 +20,8 @@ final class ReleasedKeys {
     return ConfigurationLoader.load(ConfigurationLoader.Sources.none()).configuration();
   }
 
-  /// Also looks in the records that `settings` contains.
+  /// Returns the record component with this name, or null. Also searches the records nested in
+  /// `settings`.
   static <T> @Nullable T get(Object settings, String name, Class<T> type) {
     Map<String, Object> topLevel = Conversion.components(settings);
     Map<String, Object> all = new HashMap<>();
@@ -52,7 +53,8 @@ final class ReleasedKeys {
     return Map.copyOf(all);
   }
 
-  /// The settings of an extension, with the components of `keys`, and defaults for the others.
+  /// Creates the settings of an extension from the components of `keys`, using defaults for all
+  /// other components.
   static <T> T ofPlugin(Class<T> point, String name, Object keys) {
     Extension extension =
         Plugins.onClassPath().extensions(point).stream()

@@ -8,7 +8,7 @@ import io.relais.telemetry.rule.TopicTemplate;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The section `republish` of a data rule.
+/// The `republish` section of a data rule.
 public record RepublishConfiguration(
     @Key(
             "The new topic. It can contain named levels and fields, like `home/{room}`, as well as"

@@ -1,6 +1,6 @@
 package io.relais.server.config;
 
-/// What a rule of rewriting is about.
+/// The actions to which a topic rewrite rule applies.
 public enum RewriteAction {
   PUBLISH,
   SUBSCRIBE,

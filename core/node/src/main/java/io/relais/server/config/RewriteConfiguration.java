@@ -4,7 +4,7 @@ import io.relais.broker.rewrite.RewriteRule;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
 
-/// One rule of how topics are rewritten.
+/// A topic rewrite rule.
 public record RewriteConfiguration(
     @Key(
             value =

@@ -1,10 +1,10 @@
 package io.relais.server.config;
 
-/// What a rule of `authorization` is about.
+/// The actions to which an access rule applies.
 public enum RuleAction {
   PUBLISH,
   SUBSCRIBE,
-  /// publishing and subscribing
+  /// Publishing and subscribing, but not connecting.
   ALL,
   CONNECT
 }

@@ -7,7 +7,7 @@ import io.relais.spi.Key;
 import io.relais.spi.Violations;
 import org.jspecify.annotations.Nullable;
 
-/// One rule of who may do what.
+/// An access rule.
 public record RuleConfiguration(
     @Key("Whether the rule allows or denies.") RuleEffect effect,
     @Key(
@@ -71,7 +71,7 @@ public record RuleConfiguration(
     violations.throwIfAny();
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   public RuleConfiguration(
       RuleEffect effect,
       RuleAction action,

@@ -1,6 +1,6 @@
 package io.relais.server.config;
 
-/// What a rule of `authorization` comes to.
+/// Whether an access rule allows or denies an action.
 public enum RuleEffect {
   ALLOW,
   DENY

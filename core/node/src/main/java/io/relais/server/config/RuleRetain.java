@@ -1,6 +1,6 @@
 package io.relais.server.config;
 
-/// Which messages a rule of `authorization` is about, by their retain flag.
+/// The messages to which an access rule applies, selected by their retain flag.
 public enum RuleRetain {
   ANY,
   ONLY,

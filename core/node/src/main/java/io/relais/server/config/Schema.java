@@ -14,15 +14,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What may stand in a configuration, read from the records.
+/// Describes what a configuration may contain. It is derived from the configuration records.
 sealed interface Schema {
 
   /// A table whose keys are the components of a record.
   ///
-  /// @param entries if there are variants, those of all of them
-  /// @param hasVariants whether its key `type` chooses an extension, even if no plugin has one
-  /// @param variants the same section for each value of its key `type`
-  /// @param chosen the extension whose keys it has, in a variant and in a section under its name
+  /// @param entries the section's keys. If there are variants, this includes the keys of all
+  ///   variants
+  /// @param hasVariants whether the `type` key selects an extension. True even if no plugin
+  ///   provides one
+  /// @param variants the schema of this section for each value of the `type` key
+  /// @param chosen the extension whose keys this section has, if it is a variant or is named after
+  ///   an extension
   record Section(
       Class<? extends Record> type,
       List<Entry> entries,
@@ -40,25 +43,25 @@ sealed interface Schema {
       return entries.stream().map(Entry::name).toList();
     }
 
-    /// @return itself if it has no such variant
+    /// @return the variant with this name, or this section if there is none
     Section variant(@Nullable String name) {
       return name == null ? this : variants.getOrDefault(name, this);
     }
 
-    /// For messages.
+    /// Describes the expected value, for error messages.
     String example() {
       return entries.isEmpty() ? "a section" : "a section with settings like " + names().getFirst();
     }
   }
 
-  /// Stands for keys that a plugin would bring.
+  /// A placeholder for settings that a missing plugin would provide.
   record Missing() implements Schema {
     static final String WHY = "needs a plugin that this node does not have; see docs/plugins.md";
   }
 
   record Many(Schema element) implements Schema {}
 
-  /// Sections under names that the user chooses.
+  /// A map of sections, with names that the user chooses.
   record Named(Section element) implements Schema {
     static final String INVALID_NAME = "is not a valid name; use 1 to 64 letters, digits, _ and -";
 
@@ -67,12 +70,13 @@ sealed interface Schema {
     }
   }
 
-  /// A single value; `sized` numbers are written with a unit.
+  /// A scalar value. If `sized` is true, the value is a size, which is written with a unit.
   record One(Class<?> type, boolean sized) implements Schema {
 
-    /// The value that `text` stands for.
+    /// Parses a value.
     ///
-    /// @throws IllegalArgumentException with a message that continues "this key ..."
+    /// @throws IllegalArgumentException with a message that completes a sentence beginning with the
+    ///   key
     Object parse(String text) {
       return switch (type.getSimpleName()) {
         case "String" -> text;
@@ -90,7 +94,7 @@ sealed interface Schema {
       };
     }
 
-    /// The value as it would stand in a file.
+    /// Formats a value as it would be written in a file.
     String print(Object value) {
       return switch (value) {
         case Duration duration -> Units.duration(duration);
@@ -101,7 +105,7 @@ sealed interface Schema {
       };
     }
 
-    /// What to write, for the reference.
+    /// Describes the type, for the configuration reference.
     String describe() {
       return switch (type.getSimpleName()) {
         case "String" -> "text";
@@ -180,11 +184,12 @@ sealed interface Schema {
 
   /// One key of a section.
   ///
-  /// @param defaultValue empty: it has none
-  /// @param derived in words, a default that [DerivedDefaults] computes; empty: it has none
-  /// @param setBy who may set it through the API
+  /// @param defaultValue the default, or empty if there is none
+  /// @param derived a description of the default that [DerivedDefaults] computes, or empty if there
+  ///   is none
+  /// @param setBy who may set the key through the API
   /// @param format see [NewKey]
-  /// @param optional whether it is null if nothing is written
+  /// @param optional whether the value is null if the key is not set
   record Entry(
       String name,
       String meaning,

@@ -20,10 +20,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the [Schema] from the records of the configuration, and from those of the plugins.
+/// Builds the [Schema] from the configuration records of the kernel and the plugins.
 ///
-/// A component whose type is an interface is a place for plugins. Without [Embedded], the one
-/// extension that implements it fills it.
+/// A component whose type is an interface is an extension point for plugins. Unless it is marked
+/// [Embedded], it is filled by the single extension that implements the interface.
 final class SchemaReader {
   private static final Set<Class<?>> SINGLE_VALUES =
       Set.of(
@@ -41,7 +41,8 @@ final class SchemaReader {
           HostPort.class,
           Member.class);
 
-  /// The JDK would parse their annotations again for each call.
+  /// Caches the components of each record, because the JDK would parse their annotations again on
+  /// every call.
   private static final ClassValue<List<RecordComponent>> COMPONENTS =
       new ClassValue<>() {
         @Override
@@ -50,7 +51,7 @@ final class SchemaReader {
         }
       };
 
-  /// What a key takes over from those around it.
+  /// The attributes that a key inherits from its enclosing sections.
   private record Around(Effect effect, boolean isFileOnly, boolean storesSecrets, int format) {
     Around with(AnnotatedElement element) {
       Applies applies = element.getAnnotation(Applies.class);
@@ -99,7 +100,7 @@ final class SchemaReader {
     return new Schema.Section(type, List.copyOf(all.values()), point != null, variants, null);
   }
 
-  /// @param chosen the extension whose keys to embed; null: none
+  /// @param chosen the extension whose keys to embed, or null for none
   private List<Schema.Entry> entries(Class<?> type, Around around, @Nullable Extension chosen) {
     List<Schema.Entry> entries = new ArrayList<>();
     collect(type, around, chosen, false, entries);
@@ -185,7 +186,7 @@ final class SchemaReader {
     String name = Spelling.kebab(component.getName());
     Derived derived = component.getAnnotation(Derived.class);
     Schema schema = schema(component, component.getGenericType(), name.endsWith("-bytes"), here);
-    // An interface is null only if no plugin fills it.
+    // A component with an interface type is null only if no plugin implements the interface.
     boolean isOptional =
         component.getAnnotatedType().isAnnotationPresent(Nullable.class)
             && !(component.getType().isInterface() && schema instanceof Schema.Section);

@@ -53,7 +53,7 @@ public record SecretsConfiguration(
     violations.throwIfAny();
   }
 
-  /// The first one encrypts.
+  /// Returns the configured keys. The first key is used for encryption.
   public List<String> keys() throws IOException {
     if (keyFile != null) {
       return keysIn(keyFile);

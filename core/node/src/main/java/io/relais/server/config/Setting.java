@@ -1,9 +1,9 @@
 package io.relais.server.config;
 
-/// The effective value of one key, and where it came from.
+/// The effective value of one setting, and where it came from.
 ///
-/// @param value as text, secrets masked and URLs of services shortened
-/// @param written the same with whole URLs, for who may change them
+/// @param value the value as a string, with secrets masked and URLs of services shortened
+/// @param written like `value`, but with complete URLs, for callers who may change them
 public record Setting(String key, String value, String written, Origin origin) {
   public static final String SECRET = "********";
 

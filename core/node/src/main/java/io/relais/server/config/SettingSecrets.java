@@ -16,19 +16,19 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
-/// Finds the secrets in the values that the API sets: keys that are marked so, and URLs that can
-/// contain one.
+/// Finds the secrets in values set through the API: settings that are marked as secret, and URLs
+/// that can contain a secret.
 ///
 /// Owner: immutable.
 public final class SettingSecrets {
-  /// The keys of an entry that decide who can get its secrets.
+  /// Matches the keys of an entry that determine where its secrets are sent.
   private static final Pattern ADDRESS =
       Pattern.compile("type|(.*-)?(url|ca)|insecure|check-host-name");
 
-  /// @param name like `webhooks.office.headers.Authorization.value`
-  /// @param address of the entry that has it
+  /// @param name the secret's name, such as `webhooks.office.headers.Authorization.value`
+  /// @param address the settings of the enclosing entry that determine where the secret is sent
   private record Found(String name, String text, boolean isUrl, Map<String, String> address) {
-    /// For administrators.
+    /// Returns the text to show to administrators.
     String masked() {
       if (isUrl) {
         return SecretFields.isMissing(text) ? Secret.MISSING : text;
@@ -38,7 +38,7 @@ public final class SettingSecrets {
   }
 
   private interface Visitor {
-    /// @return null removes it
+    /// @return the replacement text, or null to remove the secret
     @Nullable String visit(Found secret);
   }
 
@@ -53,18 +53,21 @@ public final class SettingSecrets {
     return visit(values, secret -> replacement.of(secret.name, secret.text));
   }
 
-  /// With valid values in place of missing secrets, so that their entries keep their backlogs.
+  /// Replaces missing secrets with valid placeholders, so that their entries stay configured and
+  /// keep their backlogs.
   public Map<String, JsonNode> usable(Map<String, JsonNode> values) {
     return visit(
         values, secret -> SecretFields.isMissing(secret.text) ? Secret.MISSING : secret.text);
   }
 
-  /// What an administrator edits, and sends back to [#unmasked].
+  /// Masks the secrets, so that an administrator can edit the values and send them back to
+  /// [#unmasked].
   public Map<String, JsonNode> masked(Map<String, JsonNode> values) {
     return visit(values, Found::masked);
   }
 
-  /// Puts in the stored secrets. One whose entry has another address now is dropped.
+  /// Replaces masked secrets with the stored secrets. A masked secret is dropped if the address of
+  /// its entry has changed.
   public Map<String, JsonNode> unmasked(Map<String, JsonNode> given, Map<String, JsonNode> stored) {
     Map<String, Found> before = byName(stored);
     return visit(
@@ -81,7 +84,8 @@ public final class SettingSecrets {
         });
   }
 
-  /// The secrets that have got another value, which a comparison of settings cannot see.
+  /// Returns the secrets whose value has changed. A comparison of settings cannot detect this,
+  /// because secrets are masked there.
   public List<ConfigurationChange> changes(Map<String, JsonNode> from, Map<String, JsonNode> to) {
     Map<String, Found> before = byName(from);
     return byName(to).values().stream()

@@ -1,6 +1,6 @@
 package io.relais.server.config;
 
-/// Who of a shared subscription's group gets a message.
+/// Decides which member of a shared subscription gets a message.
 public enum SharedSubscriptionPolicy {
   ROUND_ROBIN,
   RANDOM,

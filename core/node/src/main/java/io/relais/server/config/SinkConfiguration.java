@@ -9,7 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that sinks had in release ee8dce79. One that does not apply to the type is null.
+/// The settings that sinks had in release ee8dce79. A setting that does not apply to the sink's
+/// type is null.
 public interface SinkConfiguration {
   String type();
 

@@ -5,7 +5,7 @@ import io.relais.spi.Key;
 import io.relais.spi.Violations;
 import java.time.Duration;
 
-/// Who counts as a slow subscriber.
+/// Settings for detecting slow subscribers.
 public record SlowSubscribersConfiguration(
     @Key(
             value =

@@ -1,6 +1,6 @@
 package io.relais.server.config;
 
-/// The versions of IP on which a listener answers.
+/// The IP versions on which a listener accepts connections.
 public enum SocketDomain {
   ANY,
   IPV4,

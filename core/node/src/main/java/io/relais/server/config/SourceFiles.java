@@ -6,8 +6,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What the configuration file and the files of `_FILE` variables contained at a start or reload.
-/// Changes through the API use these contents, so that they never apply an unfinished edit.
+/// A snapshot of the configuration file, and of the files that `_FILE` variables name, taken at a
+/// start or reload. Changes through the API use this snapshot, so that they never apply an
+/// unfinished edit.
 ///
 /// Owner: any thread.
 public final class SourceFiles {
@@ -18,7 +19,7 @@ public final class SourceFiles {
     this.yaml = yaml;
   }
 
-  /// A copy, because loading changes it.
+  /// Returns a copy, because loading modifies the table.
   Value.Table yaml() {
     return yaml.copy();
   }

@@ -5,11 +5,12 @@ import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 
-/// How keys are written, and which one was probably meant.
+/// Converts names to the spelling of configuration keys, and suggests corrections for misspelled
+/// keys.
 public final class Spelling {
   private Spelling() {}
 
-  /// `payloadBytes` as `payload-bytes`.
+  /// Converts camel case to kebab case: `payloadBytes` becomes `payload-bytes`.
   static String kebab(String camelCase) {
     var kebab = new StringBuilder();
     for (int i = 0; i < camelCase.length(); i++) {
@@ -24,12 +25,13 @@ public final class Spelling {
     return kebab.toString();
   }
 
-  /// `DROP_OLDEST` as `drop-oldest`.
+  /// Converts the name of a constant to kebab case: `DROP_OLDEST` becomes `drop-oldest`.
   public static String kebab(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /// The candidate that is fewest edits away, if few enough that it is likely meant.
+  /// Returns the candidate with the smallest edit distance, if it is close enough to be a likely
+  /// correction.
   public static Optional<String> nearest(String written, Collection<String> candidates) {
     int tolerance = Math.max(2, written.length() / 3);
     return candidates.stream()
@@ -37,8 +39,8 @@ public final class Spelling {
         .min(Comparator.comparingInt(candidate -> distance(written, candidate)));
   }
 
-  /// Edits (insert, delete, replace, swap of neighbours) from one to the other, case and `-`
-  /// against `_` not counted.
+  /// Returns the edit distance between two strings, counting insertions, deletions, replacements
+  /// and swaps of adjacent characters. Ignores case, and treats `-` and `_` as equal.
   static int distance(String text, String other) {
     String a = text.toLowerCase(Locale.ROOT).replace('_', '-');
     String b = other.toLowerCase(Locale.ROOT).replace('_', '-');

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that `authentication.sql` had in release ee8dce79.
+/// The settings that `authentication.sql` had in release ee8dce79.
 public record SqlConfiguration(
     String url,
     String query,

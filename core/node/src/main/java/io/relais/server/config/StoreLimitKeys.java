@@ -5,11 +5,12 @@ import io.relais.storage.StoreLimits;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The limits of the store as keys of the configuration.
+/// Maps the limits of the store to configuration keys.
 public final class StoreLimitKeys {
   private StoreLimitKeys() {}
 
-  /// The keys in which `limits` differ from `others`, each with its value as it would be written.
+  /// Returns the keys in which `limits` differs from `others`, each with its value from `limits` as
+  /// it would be written in a file.
   public static Map<String, String> differing(StoreLimits limits, StoreLimits others) {
     Map<String, String> differing = new TreeMap<>(of(limits));
     differing.entrySet().removeAll(of(others).entrySet());

@@ -3,10 +3,11 @@ package io.relais.server.config;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/// What the API changed, as it is kept in the store: between the defaults and the file.
+/// The values set through the API, as they are kept in the store. They override the defaults, and
+/// the file overrides them.
 ///
-/// @param revision of the changes; 0: there were none
-/// @param values by key, lists as a whole
+/// @param revision the revision number, or 0 if nothing has been set
+/// @param values the values by key. A list is stored as one value
 public record Stored(long revision, Map<String, JsonNode> values) {
   public static final Stored NONE = new Stored(0, Map.of());
 

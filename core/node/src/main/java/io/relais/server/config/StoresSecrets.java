@@ -5,8 +5,9 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Marks a section whose secrets the API may set. Those of a plugin that is not built in stay in
-/// the file, because Relais cannot know which of its keys say where they go.
+/// Marks a section whose secrets may be set through the API. The secrets of a third-party plugin
+/// can still only be set in the file, because Relais cannot know which of the plugin's settings
+/// determine where they are sent.
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.RECORD_COMPONENT)
 @interface StoresSecrets {}

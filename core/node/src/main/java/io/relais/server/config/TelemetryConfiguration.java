@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The section `telemetry`.
+/// The `telemetry` section.
 public record TelemetryConfiguration(
     @Key("The built-in database for points.") History.@Nullable Settings history,
     @Key(
@@ -89,7 +89,7 @@ public record TelemetryConfiguration(
     violations.throwIfAny();
   }
 
-  /// With the payload formats of the class path.
+  /// Uses the payload formats that are on the class path.
   public TelemetryConfiguration(
       History.@Nullable Settings history,
       long backlogBytes,

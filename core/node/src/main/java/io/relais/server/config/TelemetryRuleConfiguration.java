@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// An entry of `telemetry.rules`. Only here do the keys of a rule have texts, defaults and checks.
-/// [Rule] gets their values by name.
+/// An entry of `telemetry.rules`. The descriptions, defaults and validation of a data rule's
+/// settings are defined only here. The values are copied to [Rule] by name.
 public record TelemetryRuleConfiguration(
     @Key(
             "Topic filter. Named levels become tags: `plant/{site}/{machine}`. A `{field}` level"
@@ -154,7 +154,8 @@ public record TelemetryRuleConfiguration(
     violations.throwIfAny();
   }
 
-  /// A rule that is not a database.
+  /// Creates a rule that reads MQTT messages, as opposed to a database rule, which InfluxDB clients
+  /// write to.
   public TelemetryRuleConfiguration(
       String filter,
       List<String> to,
@@ -188,7 +189,7 @@ public record TelemetryRuleConfiguration(
         false);
   }
 
-  /// A rule that detects the format, and has no expressions.
+  /// Creates a rule that detects the payload format, and has no expressions.
   public TelemetryRuleConfiguration(
       String filter,
       List<String> to,
@@ -215,15 +216,15 @@ public record TelemetryRuleConfiguration(
         null);
   }
 
-  /// Empty for a database.
+  /// Returns the topic filter. It is empty for a database rule, which reads no MQTT messages.
   @Override
   public String filter() {
     return requireNonNull(filter);
   }
 
-  /// Checks the texts that only a library can read.
+  /// Validates the settings that only a payload library can parse, such as schemas and expressions.
   ///
-  /// @param prefix comes before the keys
+  /// @param prefix the prefix for the keys in violations
   public void check(Libraries libraries, String prefix, Violations violations) {
     violations.require(
         !(libraries instanceof NoLibraries)
@@ -287,7 +288,7 @@ public record TelemetryRuleConfiguration(
     }
   }
 
-  /// The unit of a time in a payload.
+  /// The unit of a timestamp in a payload.
   public enum Unit {
     S(TimeUnit.SECONDS),
     MS(TimeUnit.MILLISECONDS),
@@ -364,7 +365,8 @@ public record TelemetryRuleConfiguration(
       this(from, name, scale, offset, type, map, unit, null);
     }
 
-    /// Fields with templates can share their topic or their name, but not both.
+    /// Returns the value that must be unique among the fields. Fields with templates can share
+    /// their topic or their name, but not both.
     private String unique(String key) {
       return template == null ? key : name + " of " + from;
     }

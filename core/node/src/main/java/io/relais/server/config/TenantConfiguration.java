@@ -54,7 +54,7 @@ public record TenantConfiguration(
     violations.throwIfAny();
   }
 
-  /// As in release 1.1.0.
+  /// Kept for compatibility with release 1.1.0.
   public TenantConfiguration(
       @Nullable String mountPoint,
       List<String> listeners,
@@ -121,7 +121,8 @@ public record TenantConfiguration(
     }
   }
 
-  /// A forgotten user, or a name that nothing checks, would see all tenants.
+  /// Returns a warning if tenants are assigned by login, but no listener requires a tenant. A user
+  /// who was left out, or a user name that is never verified, would then see all tenants.
   static Optional<String> warning(
       Map<String, TenantConfiguration> all, List<ListenerConfiguration> listeners) {
     boolean assignsByLogin =

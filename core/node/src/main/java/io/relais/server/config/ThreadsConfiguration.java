@@ -15,9 +15,10 @@ public record ThreadsConfiguration(
     violations.throwIfAny();
   }
 
-  /// One processor is left for the store's thread, the collector and the compiler. On two
-  /// processors, one loop costs less for each message than two that hand messages to each other.
-  /// Each loop has its own buffers and caches, and each pair of loops its own batches.
+  /// Returns the default number of loops. One processor is left for the store's thread, the garbage
+  /// collector and the JIT compiler. On two processors, one loop costs less per message than two
+  /// loops that hand messages to each other. The heap size also limits the number, because each
+  /// loop has its own buffers and caches, and each pair of loops has its own batches.
   static int defaultLoops(int processors, long heapBytes) {
     // Rounded up, because the JVM reports a little less than -Xmx.
     return Math.clamp(Math.min(processors - 1, Math.ceilDiv(heapBytes, 64L << 20)), 1, 16);

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Certificates of one listener. The files are read again when they change.
+/// The TLS settings of one listener. The files are reloaded when they change.
 public record TlsConfiguration(
     @Key(
             value =
@@ -75,7 +75,7 @@ public record TlsConfiguration(
 
   private static final Set<String> VERSIONS = Set.of("1.2", "1.3");
 
-  /// With files.
+  /// Creates a configuration that reads its certificate from files, without ACME.
   public TlsConfiguration(
       Path certificate,
       @Nullable Path key,
@@ -194,7 +194,7 @@ public record TlsConfiguration(
     violations.throwIfAny();
   }
 
-  /// As in release 5b12257.
+  /// Kept for compatibility with release 5b12257.
   public TlsConfiguration(
       Path certificate,
       Path key,
@@ -217,7 +217,8 @@ public record TlsConfiguration(
         false);
   }
 
-  /// The file with the certificate, which the node writes itself unless `certificate` is set.
+  /// Returns the certificate file: `certificate` if it is set, otherwise the ACME file that the
+  /// node writes to the data directory.
   public Path certificateIn(Path data) {
     return certificate == null ? AcmeConfiguration.fileIn(data) : certificate;
   }

@@ -1,6 +1,6 @@
 package io.relais.server.config;
 
-/// Where in CONNECT a token stands.
+/// The field of CONNECT that contains the token.
 public enum TokenFrom {
   PASSWORD,
   USERNAME

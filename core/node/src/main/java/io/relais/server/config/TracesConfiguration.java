@@ -3,7 +3,7 @@ package io.relais.server.config;
 import io.relais.spi.Key;
 import io.relais.spi.Violations;
 
-/// What a node remembers of the recent past, for operators; all of it is in memory.
+/// How much recent activity a node records for operators. Traces are kept only in memory.
 
 public record TracesConfiguration(
     @Key(

@@ -1,6 +1,6 @@
 package io.relais.server.config;
 
-/// What a listener's connections speak below MQTT.
+/// The transport protocol that carries MQTT on a listener.
 public enum Transport {
   TCP,
   TLS,

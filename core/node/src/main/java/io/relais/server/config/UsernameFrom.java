@@ -1,11 +1,12 @@
 package io.relais.server.config;
 
-/// What of a client certificate becomes the user name.
+/// Which part of a client certificate becomes the user name.
 public enum UsernameFrom {
   NONE,
-  /// the common name of its subject
+  /// The common name of the certificate's subject.
   CN,
-  /// of its alternative names the first of the kind, as with the next two
+  /// The first subject alternative name that is a DNS name. `URI` and `EMAIL` work the same way for
+  /// their types.
   DNS,
   URI,
   EMAIL,

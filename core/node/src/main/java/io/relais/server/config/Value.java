@@ -5,14 +5,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What was written, before anybody knows what it means.
+/// A raw configuration value, before it is bound to a type.
 ///
-/// Owner: the loading that made it; tables and lists are changed while sources are laid over one
-/// another.
+/// Owner: the load that created the value. Tables and lists are modified while the sources are
+/// merged.
 public sealed interface Value {
   Origin origin();
 
-  /// A scalar of any type, as text.
+  /// A scalar of any type, as a string.
   record Text(String text, Origin origin) implements Value {}
 
   /// A key without a value.
@@ -20,7 +20,8 @@ public sealed interface Value {
 
   record Items(List<Value> values, Origin origin) implements Value {}
 
-  /// `origin` is where the table stands; each key has its own.
+  /// A map of keys to values. `origin` is the position of the table, and each key has its own
+  /// origin.
   record Table(Map<String, Named> entries, Origin origin) implements Value {
     static Table empty(Origin origin) {
       return new Table(new LinkedHashMap<>(), origin);

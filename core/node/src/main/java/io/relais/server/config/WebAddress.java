@@ -6,12 +6,12 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import org.jspecify.annotations.Nullable;
 
-/// URLs that the node itself asks.
+/// Validates URLs to which the node sends requests.
 public final class WebAddress {
   private WebAddress() {}
 
-  /// What is wrong with a URL, as the end of a sentence, or null. What is not encrypted is asked on
-  /// this machine only, unless told otherwise.
+  /// Returns what is wrong with a URL, as the end of a sentence, or null if it is valid. Plain
+  /// `http` is allowed only to this machine, unless `insecure` is set.
   public static @Nullable String problem(String text, boolean insecure) {
     URI url;
     try {

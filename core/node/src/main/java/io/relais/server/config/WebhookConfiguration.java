@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A service that is told what happens.
+/// A webhook: an HTTP service that receives events.
 public record WebhookConfiguration(
     @Key("Name in logs, metrics and the API: letters, digits, `-` and `_`.") String name,
     @Key(
@@ -66,7 +66,7 @@ public record WebhookConfiguration(
         @Nullable String tenant) {
   static final int TOPICS_MAX = 100;
 
-  /// As in release 1.1.0.
+  /// Kept for compatibility with release 1.1.0.
   public WebhookConfiguration(
       String name,
       String url,
@@ -148,14 +148,14 @@ public record WebhookConfiguration(
     violations.throwIfAny();
   }
 
-  /// Whether it is told of what is published at `$events/...`.
+  /// Whether this webhook sends any of the events that are published at `$events/...`.
   boolean needsEvents() {
     return events.stream()
         .anyMatch(event -> WebhookEvent.of(event) != WebhookEvent.MESSAGE_PUBLISHED);
   }
 
-  /// A filter that repeats the mount point would silently match none of the intended topics. An
-  /// unknown tenant is not an error here, because the API can add it later.
+  /// Rejects a filter that repeats the mount point, because it would silently match none of the
+  /// intended topics. An unknown tenant is not an error here, because the API can add it later.
   void checkTopics(String key, Map<String, TenantConfiguration> tenants, Violations violations) {
     TenantConfiguration owner = tenant == null ? null : tenants.get(tenant);
     if (tenant == null || owner == null) {

@@ -16,17 +16,17 @@ public enum WebhookEvent {
   ALARM_RAISED,
   ALARM_CLEARED;
 
-  /// The name in the configuration and in requests: `client.connected`.
+  /// Returns the name used in the configuration and in requests, such as `client.connected`.
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '.');
   }
 
-  /// The topic of the event; null for normal messages.
+  /// Returns the `$events` topic of this event, or null for `message.published`.
   public @Nullable String topic() {
     return this == MESSAGE_PUBLISHED ? null : "$events/" + label().replace('.', '/');
   }
 
-  /// @return null if it does not exist
+  /// @return the event with this label, or null if there is none
   public static @Nullable WebhookEvent of(String label) {
     return Arrays.stream(values()).filter(e -> e.label().equals(label)).findFirst().orElse(null);
   }

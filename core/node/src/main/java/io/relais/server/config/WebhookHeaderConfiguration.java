@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A header of the requests to a webhook.
+/// An HTTP header to send with each request to a webhook.
 public record WebhookHeaderConfiguration(
     @Key("Name of the header, like `Authorization`.") String name,
     @Key(value = "Value of the header.", secret = true) @Nullable String value,
@@ -20,15 +20,15 @@ public record WebhookHeaderConfiguration(
             setBy = SetBy.FILE)
         @Nullable Path valueFile) {
   public WebhookHeaderConfiguration {
-    var unused = new HeaderKeys(name, value, valueFile); // checks them
+    var unused = new HeaderKeys(name, value, valueFile); // the constructor validates the values
   }
 
-  /// Whether it may be sent.
+  /// Whether a string is a valid header value.
   public static boolean isValue(String text) {
     return text.chars().allMatch(c -> c == '\t' || c >= ' ' && c < 127);
   }
 
-  /// The value, from its file if it has one.
+  /// Returns the header value, reading it from `valueFile` if that is set.
   public String read() throws IOException {
 
     if (valueFile == null) {

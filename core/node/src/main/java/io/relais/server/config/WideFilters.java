@@ -1,6 +1,6 @@
 package io.relais.server.config;
 
-/// What happens to a filter of which a client may read only a part.
+/// What happens if a client subscribes to a filter that includes topics it may not read.
 public enum WideFilters {
   REFUSE,
   NARROW

@@ -13,10 +13,10 @@ import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.dataformat.yaml.YAMLFactory;
 import tools.jackson.dataformat.yaml.YAMLParser;
 
-/// Reads one YAML document into a [Value.Table], with the place of everything. Only the streaming
-/// part of Jackson is used, which knows the places and starts fast.
+/// Reads one YAML document into a [Value.Table], recording the position of every key and value. It
+/// uses only Jackson's streaming API, which provides positions and starts quickly.
 ///
-/// Owner: the thread that reads. Nesting is bounded by Jackson's limit (500).
+/// Owner: the reading thread. Nesting is bounded by Jackson's limit (500).
 public final class YamlReader {
   private static final Pattern PLACE =
       Pattern.compile(" in reader, line (\\d{1,9}), column (\\d{1,9}):");
@@ -42,8 +42,9 @@ public final class YamlReader {
     }
   }
 
-  /// The parser first says what it was doing, then what it found; behind each stands the place, and
-  /// a quotation of the file, indented.
+  /// Converts the parser's error message into a problem. The message first says what the parser was
+  /// doing, and then what it found. Each of these lines is followed by an indented position and an
+  /// excerpt of the file.
   public static Problem notYaml(String file, String message) {
     Origin at = new Origin.InFile(file, 1, 1);
     String found = "no reason given";

@@ -1,5 +1,5 @@
-/// The configuration: what its keys are (the records), where values come from, and what is wrong
-/// with them.
+/// The configuration: the records that define the settings, the loading of values from their
+/// sources, and validation.
 @NullMarked
 package io.relais.server.config;
 

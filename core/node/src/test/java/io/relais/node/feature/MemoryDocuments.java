@@ -23,14 +23,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/// The documents of a node for the test of a feature. A change is stored at once.
+/// An in-memory document store for testing features. Changes are stored immediately.
 public final class MemoryDocuments implements DocumentStore {
   public final ManualClock clock;
   public boolean leads = true;
   public boolean hasQuorum = true;
   public boolean isFull;
 
-  /// The IDs of documents that do not fit, although others do.
+  /// The IDs of documents that the store refuses for lack of space, even while it accepts other
+  /// documents.
   public final Set<String> tooLarge = new HashSet<>();
 
   public int format = ClusterFormats.OWN.newest();
@@ -52,7 +53,8 @@ public final class MemoryDocuments implements DocumentStore {
     this.collections = collections;
   }
 
-  /// Those of a new installation, with a key that all nodes have in their configuration.
+  /// Returns the secrets of a new installation, with a key that all nodes have in their
+  /// configuration.
   public Secrets secrets() {
     return secrets("a");
   }
@@ -65,7 +67,8 @@ public final class MemoryDocuments implements DocumentStore {
         () -> null);
   }
 
-  /// Another node of the same cluster.
+  /// Returns the store of a follower node in the same cluster, which shares the documents and the
+  /// clock.
   public MemoryDocuments follower(String name) {
     var other = new MemoryDocuments(name, clock, collections);
     other.leads = false;

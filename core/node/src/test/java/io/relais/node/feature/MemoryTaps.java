@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Messages for the test of a feature. A tap gets them on the publisher's thread.
+/// In-memory message routing for testing features. Taps receive messages on the publisher's thread.
 public final class MemoryTaps implements Taps {
   private record Tapped(String filter, Tap tap) {}
 
@@ -34,7 +34,7 @@ public final class MemoryTaps implements Taps {
     return taps.stream().map(Tapped::filter).toList();
   }
 
-  /// No tap hears of this.
+  /// Removes a retained message without notifying any tap.
   public void expire(String topic) {
     retained.remove(topic);
   }

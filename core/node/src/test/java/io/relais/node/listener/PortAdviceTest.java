@@ -138,7 +138,8 @@ class PortAdviceTest {
 
   private static IOException advise(
       IOException failure, boolean isEmbedded, boolean hasAdmin, String... settings) {
-    // A file with one listener, so that no default port of this machine takes part.
+    // Configure a single listener, so that the test does not depend on which default ports are free
+    // on this machine.
     String yaml = "store: memory\nlisteners: [{bind: '127.0.0.1:0'}]\n";
     var sources =
         new ConfigurationLoader.Sources(

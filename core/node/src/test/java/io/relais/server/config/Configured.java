@@ -7,11 +7,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Reads keys as `--set` gives them, with the plugins on the class path.
+/// Loads settings in the form that `--set` accepts, using the plugins on the class path.
 public final class Configured {
   private Configured() {}
 
-  /// @param keys `key=value`, separated by spaces
+  /// Loads the configuration with the given settings in `section`.
+  ///
+  /// @param keys `key=value` pairs, separated by spaces
   public static Loaded load(String section, String keys) {
     List<String> set = Stream.of(keys.split(" ")).map(key -> section + "." + key).toList();
     return ConfigurationLoader.load(

@@ -4,8 +4,8 @@ import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.util.HexFormat;
 
-/// The addresses that one client can choose from, which share the same limits: an IPv4 address, or
-/// an IPv6 network with 64 bits.
+/// The block of addresses that a single client can choose from: an IPv4 address, or an IPv6 /64
+/// network. All addresses in a block share the same limits.
 public final class AddressBlock {
   private static final int NETWORK_BYTES = 8;
 

@@ -3,7 +3,7 @@ package io.relais.rest.http;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/// The body of an answer.
+/// The body of a response.
 final class AnswerBody extends OutputStream {
   /// How the client finds the end of the body.
   enum Kind {
@@ -11,7 +11,7 @@ final class AnswerBody extends OutputStream {
     NONE,
     LENGTH,
     CHUNKS,
-    /// The connection closes at the end.
+    /// The end of the body is signaled by closing the connection.
     CLOSE
   }
 

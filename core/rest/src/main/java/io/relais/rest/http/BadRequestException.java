@@ -2,7 +2,7 @@ package io.relais.rest.http;
 
 import io.relais.rest.http.Refusals.Reason;
 
-/// A request that is refused before anybody handles it.
+/// Rejects a request before it reaches a handler.
 final class BadRequestException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -9,16 +9,16 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Limits the number of connections. If there are too many, a new connection replaces the one that
-/// has waited longest. Normal requests are answered long before that, and incomplete ones cannot
-/// block others.
+/// Limits the number of connections. At the limit, a new connection evicts the connection that has
+/// waited longest. Normal requests complete long before they would be evicted, and incomplete
+/// requests cannot lock out other clients.
 ///
-/// Owner: its lock.
+/// Owner: any thread; the state is guarded by this object's lock.
 final class ConnectionSlots {
   private final int max;
   private final int ofAddressMax;
   private final Set<HttpConnection> all = new HashSet<>();
-  private final Set<HttpConnection> replaceable = new LinkedHashSet<>(); // the oldest first
+  private final Set<HttpConnection> replaceable = new LinkedHashSet<>(); // oldest first
   private final Map<String, Integer> ofAddress = new HashMap<>();
 
   public ConnectionSlots(int max, int maxPerAddress) {
@@ -29,7 +29,9 @@ final class ConnectionSlots {
   /// The connection that must close, and the reason.
   record Leaving(HttpConnection connection, Reason reason) {}
 
-  /// @return the connection that must close, which can be the new one; null: none
+  /// Registers a new connection.
+  ///
+  /// @return the connection that must close, which can be the new one, or null if none has to
   synchronized @Nullable Leaving enter(HttpConnection connection) {
     Leaving leaving = null;
     if (ofAddress.getOrDefault(connection.address(), 0) >= ofAddressMax) {
@@ -49,7 +51,9 @@ final class ConnectionSlots {
     return leaving;
   }
 
-  /// @param address null: any address
+  /// Returns the oldest connection that may be evicted, or `otherwise` if there is none.
+  ///
+  /// @param address the address block to search, or null for all addresses
   private HttpConnection oldest(@Nullable String address, HttpConnection otherwise) {
     Iterator<HttpConnection> iterator = replaceable.iterator();
     while (iterator.hasNext()) {
@@ -61,12 +65,12 @@ final class ConnectionSlots {
     return otherwise;
   }
 
-  /// Protects a connection while it handles the request of a signed-in user.
+  /// Protects a connection from eviction while it handles the request of a signed-in user.
   synchronized void keep(HttpConnection connection) {
     replaceable.remove(connection);
   }
 
-  /// The connection may be replaced again, but after all others.
+  /// Allows a connection to be evicted again, and moves it to the end of the eviction order.
   synchronized void release(HttpConnection connection) {
     replaceable.remove(connection);
     if (all.contains(connection)) {

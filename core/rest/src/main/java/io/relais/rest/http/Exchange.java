@@ -12,7 +12,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// A request and its answer.
+/// An HTTP request and its response.
 ///
 /// Owner: the virtual thread of the connection.
 public final class Exchange {
@@ -74,8 +74,8 @@ public final class Exchange {
     return connection.address();
   }
 
-  /// Protects the connection from being closed for a new one. Call this when the whole request has
-  /// arrived and the caller has signed in.
+  /// Protects the connection from being evicted by a new connection. Call this when the whole
+  /// request has arrived and the caller is authenticated.
   public void keepPlace() {
     connection.places().keep(connection);
   }
@@ -84,14 +84,14 @@ public final class Exchange {
     return answerHeaders;
   }
 
-  /// @return -1 if the answer has not started
+  /// @return the status code, or -1 if the response has not started
   public int getResponseCode() {
     return status;
   }
 
-  /// Starts the answer.
+  /// Starts the response.
   ///
-  /// @param length the length of the body; 0: unknown; -1: there is no body
+  /// @param length the length of the body, 0 if it is unknown, or -1 if there is no body
   public void sendResponseHeaders(int status, long length) throws IOException {
     if (this.status >= 0) {
       throw new IOException("The response has already started");
@@ -139,14 +139,16 @@ public final class Exchange {
     return stream;
   }
 
-  /// Ends HTTP on this connection, which continues with another protocol.
+  /// Takes the connection over for another protocol. No further HTTP requests are read from it.
   HttpConnection takeConnection() {
     status = 101;
     connection.arrived();
     return connection;
   }
 
-  /// @return whether another request can follow
+  /// Flushes the response.
+  ///
+  /// @return whether another request can follow on this connection
   boolean finish() throws IOException {
     connection.out().flush();
     return goesOn && answer != null && answer.isWhole();

@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A connection with its requests, one after the other.
+/// An HTTP connection, which serves its requests sequentially.
 ///
-/// Owner: its virtual thread. Others can end it with [#abort]. Limits: [WebServer] closes the
-/// connection if the client is too slow. Request heads above [#BUFFER_BYTES] share a common limit.
+/// Owner: its virtual thread. Other threads can close the connection with [#abort]. Limits:
+/// [WebServer] closes the connection if the client is too slow. Request heads larger than
+/// [#BUFFER_BYTES] share a memory budget.
 final class HttpConnection implements Runnable {
   static final int HEAD_BYTES_MAX = 256 << 10;
 
@@ -25,8 +26,8 @@ final class HttpConnection implements Runnable {
   private static final int BUFFER_BYTES = 4_096;
   private static final int DRAINED_BYTES_MAX = 32 << 20;
 
-  /// The send buffer of the system. Without this limit, it could use megabytes for a client that
-  /// does not read.
+  /// The size of the socket's send buffer. Without this limit, the operating system could use
+  /// megabytes for a client that does not read.
   private static final int SEND_BUFFER_BYTES = 128 << 10;
 
   private static final int PIECE_BYTES = 16 << 10;
@@ -105,6 +106,8 @@ final class HttpConnection implements Runnable {
     stream.close();
   }
 
+  /// Serves one request.
+  ///
   /// @return whether the connection stays open
   private boolean serve() throws IOException {
     shrink();
@@ -153,11 +156,13 @@ final class HttpConnection implements Runnable {
 
   // ---- reading
 
-  /// @return the end of the head; -1 if the client has closed the connection
+  /// Reads until the buffer contains a complete request head.
+  ///
+  /// @return the position after the head, or -1 if the client has closed the connection
   private int headEnd() throws IOException, BadRequestException {
     while (from == to || buffer[from] == '\r' || buffer[from] == '\n') {
       if (from < to) {
-        from++; // some send an empty line behind a body
+        from++; // some clients send an empty line after a body
       } else if (!fill()) {
         return -1;
       }
@@ -209,7 +214,7 @@ final class HttpConnection implements Runnable {
     }
   }
 
-  /// Releases the memory of a large head.
+  /// Shrinks the buffer after a large request head, and returns the memory to the budget.
   private void shrink() {
     if (buffer.length > BUFFER_BYTES && to - from <= BUFFER_BYTES) {
       byte[] large = buffer;
@@ -233,7 +238,7 @@ final class HttpConnection implements Runnable {
     return read >= 0;
   }
 
-  /// Reads from a body; -1 at the end of the connection.
+  /// Reads bytes of a request body. Returns -1 at the end of the connection's input.
   int read(byte[] into, int at, int count) throws IOException {
     if (from == to) {
       return in.read(into, at, count);
@@ -248,8 +253,8 @@ final class HttpConnection implements Runnable {
     return from == to && !fill() ? -1 : buffer[from++] & 0xFF;
   }
 
-  /// Reads what the client is still sending, for a short time. Otherwise the system would reset the
-  /// connection, and the client would not receive the answer.
+  /// Reads and discards what the client is still sending, for a short time. Otherwise, the
+  /// operating system would reset the connection, and the client would not receive the response.
   private void drain() throws IOException {
     out.flush();
     shutdownOutput();
@@ -270,8 +275,8 @@ final class HttpConnection implements Runnable {
     stream.shutdownOutput();
   }
 
-  /// Gives the client time for each part of the answer. So a long answer is possible if the client
-  /// keeps reading.
+  /// Restarts the timeout for each piece of the response, so that a long response succeeds as long
+  /// as the client keeps reading.
   private final class DeadlineOutputStream extends OutputStream {
     private final OutputStream to;
 
@@ -299,28 +304,30 @@ final class HttpConnection implements Runnable {
     }
   }
 
-  // ---- ending
+  // ---- timeouts and closing
 
-  /// Sets how long the client may take from now on.
+  /// Starts a timeout for the client.
   ///
-  /// @param reason the reason for the counters if it takes longer; null: none
+  /// @param reason the reason to count if the timeout expires, or null to count nothing
   private void await(long seconds, @Nullable Reason reason) {
     late = reason;
     deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     waits = true;
   }
 
-  /// Waits for the rest of a request after `100 Continue`, or after a large part of it.
+  /// Restarts the request timeout, after `100 Continue` or after a large part of the request has
+  /// arrived.
   void awaitRequest() {
     await(REQUEST_SECONDS, Reason.TIME);
   }
 
-  /// The request has arrived. From now on, the client is waiting for the node.
+  /// Cancels the timeout because the request has arrived. From now on, the client is waiting for
+  /// the node.
   void arrived() {
     waits = false;
   }
 
-  /// Closes the connection if the client is too slow. Any thread.
+  /// Closes the connection if the client's timeout has expired. May be called from any thread.
   void endIfLate(long nowNanos) {
     if (waits && nowNanos - deadlineNanos > 0) {
       waits = false;
@@ -332,8 +339,8 @@ final class HttpConnection implements Runnable {
     }
   }
 
-  /// Closes the connection. Any thread. This closes the socket directly, because TLS would wait for
-  /// the client.
+  /// Closes the connection. May be called from any thread. This closes the underlying socket,
+  /// because closing the TLS layer would wait for the client.
   void abort() {
     try {
       socket.close();

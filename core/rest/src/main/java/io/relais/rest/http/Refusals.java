@@ -10,13 +10,13 @@ import java.util.concurrent.atomic.LongAdder;
 /// Owner: any thread.
 public final class Refusals {
   public enum Reason {
-    /// The system could not accept a connection.
+    /// The operating system could not accept a connection.
     ACCEPT,
-    /// The address has too many connections.
+    /// The client's address has too many connections.
     ADDRESS,
     /// There are too many connections.
     CONNECTIONS,
-    /// The request, or the reading of its answer, took too long.
+    /// The client took too long to send the request or to read the response.
     TIME,
     /// The request is not HTTP.
     MALFORMED,
@@ -24,11 +24,11 @@ public final class Refusals {
     HEAD,
     /// The body of the request is too large.
     BODY,
-    /// Requests or answers hold too many bytes together.
+    /// Requests or responses use too much memory in total.
     MEMORY,
-    /// Signing in failed too often.
+    /// There were too many failed sign-in attempts.
     SIGN_IN,
-    /// The account or key has too many streams of events.
+    /// The account or API key has too many open event streams.
     STREAMS;
 
     public String label() {

@@ -10,7 +10,8 @@ final class RequestBody extends InputStream {
   private static final int TRAILERS_MAX = 100;
   private static final int HEX_DIGITS_MAX = 15;
 
-  /// After this much, the time for the request begins again. Only a file can be that large.
+  /// The request timeout restarts each time this many bytes have been read. Only a file upload can
+  /// be that large.
   private static final int PACE_BYTES = 2 << 20;
 
   private final HttpConnection connection;
@@ -29,7 +30,7 @@ final class RequestBody extends InputStream {
     this.waitsForContinue = head.waitsForContinue() && !ended;
   }
 
-  /// Whether all of it was read.
+  /// Whether the whole body has been read.
   boolean isRead() {
     return ended;
   }

@@ -7,9 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 
-/// The head of a request. It is refused if it is ambiguous (RFC 9112).
+/// The head of a request: the request line and the headers. An ambiguous head is rejected (RFC
+/// 9112).
 ///
-/// @param length the length of the body; [#CHUNKED]: it is divided into chunks
+/// @param length the length of the body, or [#CHUNKED] if the body uses chunked encoding
 record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, long length) {
   static final long CHUNKED = -1;
 
@@ -22,7 +23,7 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
     return text.getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  /// @param to the position after the empty line
+  /// @param to the position after the empty line that ends the head
   static RequestHead parse(byte[] bytes, int from, int to) throws BadRequestException {
     var headers = new Headers();
     String[] first = null;
@@ -95,7 +96,7 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
         return uri;
       }
     } catch (URISyntaxException e) {
-      // said below
+      // reported by the throw below
     }
     throw BadRequestException.malformed("The request URL is not encoded correctly");
   }
@@ -127,7 +128,7 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
     return Long.parseLong(length);
   }
 
-  /// Whether the client wants to send another request.
+  /// Whether the client wants to keep the connection open for another request.
   boolean goesOn() {
     return isHttp11
         && headers.getOrDefault("Connection", List.of()).stream()

@@ -12,11 +12,11 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Copies bytes in both directions between the connection of a request and another socket, which
-/// also writes the response.
+/// Copies bytes in both directions between the connection of a request and a target socket. The
+/// target also writes the HTTP response.
 ///
 /// Owner: the thread of the connection. A second thread reads from the client. Limits:
-/// [#BUFFER_BYTES] in each direction. A side that does not read slows the other one down.
+/// [#BUFFER_BYTES] in each direction. A side that does not read slows the other side down.
 public final class SocketRelay {
   private static final Logger LOG = LoggerFactory.getLogger(SocketRelay.class);
   private static final int BUFFER_BYTES = 8 << 10;
@@ -24,9 +24,9 @@ public final class SocketRelay {
 
   private SocketRelay() {}
 
-  /// Returns when a side has closed its connection, and closes both.
+  /// Relays bytes until one side closes its connection, and then closes both connections.
   ///
-  /// @param mayContinue is checked about once per second
+  /// @param mayContinue whether the client may stay connected; checked about once per second
   public static void run(Exchange exchange, Socket target, Clock clock, BooleanSupplier mayContinue)
       throws IOException, InterruptedException {
     HttpConnection connection = exchange.takeConnection();

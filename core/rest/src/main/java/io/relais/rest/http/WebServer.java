@@ -20,11 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// An HTTP/1.1 server that anybody can connect to. Most clients have not signed in, and some are
-/// attackers. So everything that they can use is limited, for each client and for all together.
+/// attackers, so every resource that they can use is limited, both per client and in total.
 ///
-/// Owner: the caller that started it, who must close it. Limits: [#CONNECTIONS_MAX] connections
-/// from this machine and the same number from elsewhere, with up to [#OF_ADDRESS_MAX] from one
-/// address. [#LARGE_BYTES_MAX] for all large requests before the token is checked.
+/// Owner: the caller that started the server, which must also close it. Limits: [#CONNECTIONS_MAX]
+/// connections from this machine and the same number from other machines, with up to
+/// [#OF_ADDRESS_MAX] per remote address. Large requests share a budget of [#LARGE_BYTES_MAX] before
+/// their token is checked.
 public final class WebServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WebServer.class);
   private static final int CONNECTIONS_MAX = 500;
@@ -34,7 +35,7 @@ public final class WebServer implements AutoCloseable {
   private static final long POLL_INTERVAL_MILLIS = 500;
   private static final long PAUSE_MILLIS = 500;
 
-  /// Answers a request, on the virtual thread of its connection.
+  /// Handles a request, on the virtual thread of its connection.
   public interface Handler {
     void handle(Exchange exchange) throws IOException;
   }
@@ -48,7 +49,7 @@ public final class WebServer implements AutoCloseable {
   private final ExecutorService connections = Threads.onePerTask();
   private volatile Handler handler;
 
-  /// Opens the port. Connections wait until [#start].
+  /// Binds the port. Connections are not accepted until [#start] is called.
   public WebServer(InetSocketAddress at, @Nullable ServerTls tls, Refusals refusals)
       throws IOException {
     this(tls, refusals, unused -> {});
@@ -61,14 +62,14 @@ public final class WebServer implements AutoCloseable {
     }
   }
 
-  /// A server that has no port.
+  /// Creates a server that does not listen on a port.
   WebServer(@Nullable ServerTls tls, Refusals refusals, Handler handler) throws IOException {
     this.tls = tls;
     this.refusals = refusals;
     this.handler = handler;
   }
 
-  /// @param timer closes connections that are too slow
+  /// @param timer runs the periodic task that closes timed-out connections
   public void start(Handler handler, ScheduledExecutorService timer) {
     this.handler = handler;
     Thread.ofPlatform().daemon().name("relais-admin-accept").start(this::accept);
@@ -100,8 +101,8 @@ public final class WebServer implements AutoCloseable {
     }
   }
 
-  /// If the system cannot accept a connection, it stays in the queue, and the next attempt would
-  /// come at once.
+  /// Backs off after a failed accept. The connection stays in the operating system's queue, so
+  /// without a pause, the loop would retry immediately.
   private static void pause() {
     try {
       Thread.sleep(PAUSE_MILLIS);

@@ -1,4 +1,4 @@
-/// The HTTP server below the API and the dashboard.
+/// The HTTP server that serves the API and the dashboard.
 @NullMarked
 package io.relais.rest.http;
 

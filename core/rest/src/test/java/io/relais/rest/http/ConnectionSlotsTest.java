@@ -45,7 +45,7 @@ class ConnectionSlotsTest {
     assertThat(places.enter(third)).isEqualTo(new Leaving(first, Reason.ADDRESS));
     assertThat(places.enter(fourth)).isNull();
     assertThat(places.enter(last)).isEqualTo(new Leaving(oldest, Reason.CONNECTIONS));
-    places.leave(oldest); // as its thread does, once it learns of it
+    places.leave(oldest); // as the connection's thread does when it notices the eviction
     assertThat(places.all()).containsExactlyInAnyOrder(second, third, fourth, last);
   }
 

@@ -15,7 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 
-/// An input is all that a client sends on one connection.
+/// Fuzzes the HTTP server. Each input is everything that a client sends on one connection.
 class HttpFuzzTest implements FuzzTarget {
   private static final String GET = "GET /api/v1/clients?limit=5&a=%20b HTTP/1.1\r\nHost: h\r\n";
   private static final String POST = "POST /api/v1/publish HTTP/1.1\r\nHost: h:18083\r\n";
@@ -63,7 +63,7 @@ class HttpFuzzTest implements FuzzTarget {
     exchange.sendResponseHeaders(204, -1);
   }
 
-  /// A socket without a connection. A read returns at most one piece.
+  /// A fake socket that is not connected. Each read returns at most one piece of the input.
   private static final class Client extends Socket {
     final ByteArrayOutputStream answers = new ByteArrayOutputStream();
     private final InputStream sent;

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What peers get who know HTTP, and those who misuse it. Requests are bytes, since a client
-/// library would mend them.
+/// Tests how the server responds to well-formed and to malformed HTTP. The requests are raw bytes,
+/// because a client library would correct them.
 class WebServerTest {
   private static final String GET = "GET / HTTP/1.1\r\nHost: a\r\n";
   private static final String LAST = GET + "Connection: close\r\n\r\n";
@@ -54,7 +54,8 @@ class WebServerTest {
     }
   }
 
-  /// Says what it got.
+  /// Echoes the request's method and body, except on the special paths `/deaf`, `/stream` and
+  /// `/large`.
   private void answer(Exchange exchange) throws IOException {
     switch (exchange.getRequestURI().getPath()) {
       case "/deaf" -> exchange.sendResponseHeaders(401, -1);
@@ -93,7 +94,7 @@ class WebServerTest {
     socket.setSoTimeout(20_000);
     try {
       socket.getOutputStream().write(text.getBytes(ISO_8859_1));
-    } catch (IOException _) { // closed already
+    } catch (IOException _) { // the server has already closed the connection
       assertThat(refusals.get(Reason.MEMORY) + refusals.get(Reason.CONNECTIONS)).isPositive();
     }
     return socket;
@@ -218,7 +219,7 @@ class WebServerTest {
     assertThat(ask(LAST)).endsWith("<GET >");
     assertThat(refusals.get(Reason.CONNECTIONS)).isGreaterThanOrEqualTo(50);
 
-    server.endLate(System.nanoTime() + TimeUnit.SECONDS.toNanos(70)); // as if they had passed
+    server.endLate(System.nanoTime() + TimeUnit.SECONDS.toNanos(70)); // as if 70 seconds had passed
     assertThat(refusals.get(Reason.TIME)).isPositive();
     streamEnds.countDown();
     while (!received.toString().endsWith("0\r\n\r\n")) {

@@ -4,8 +4,8 @@ import io.relais.telemetry.history.HistoryLimits;
 import java.time.Duration;
 import org.jspecify.annotations.NullMarked;
 
-/// The keys of `telemetry.history`. The built-in history has all of them. With another one, a key
-/// that it lacks throws.
+/// The settings under `telemetry.history`. The built-in history has all of them. For another
+/// implementation, the accessor of a setting that it lacks throws `UnsupportedOperationException`.
 @NullMarked
 public interface HistoryConfiguration {
   default Duration retention() {

@@ -4,8 +4,9 @@ import java.util.Locale;
 
 /// A function that reduces the values of a field to one value.
 ///
-/// @param argument the percentage of [Kind#PERCENTILE], from 0 to 100, the unit of [Kind#INTEGRAL]
-///   in nanoseconds, or how many points [Kind#TOP] and [Kind#BOTTOM] choose
+/// @param argument the percentage for [Kind#PERCENTILE], from 0 to 100; the time unit in
+///   nanoseconds for [Kind#INTEGRAL]; or the number of points to select for [Kind#TOP] and
+///   [Kind#BOTTOM]
 public record Aggregate(Kind kind, double argument) {
   public enum Kind {
     COUNT,
@@ -14,24 +15,24 @@ public record Aggregate(Kind kind, double argument) {
     MEDIAN,
     MIN,
     MAX,
-    /// If several series have a value at the first time, the largest value wins.
+    /// The earliest value. If several series have a value at that time, the largest value wins.
     FIRST,
-    /// If several series have a value at the last time, the largest value wins.
+    /// The latest value. If several series have a value at that time, the largest value wins.
     LAST,
     SPREAD,
     /// The sample standard deviation, which is NaN for a single value.
     STDDEV,
     /// The value at the nearest rank, or null if that rank is 0.
     PERCENTILE,
-    /// The most frequent value. Among several, the one that occurs first, or the smallest if no
-    /// value is repeated.
+    /// The most frequent value. In a tie, the value that occurs first wins. If no value is
+    /// repeated, the smallest value wins.
     MODE,
-    /// The area under the lines between the points. It crosses the borders of buckets, so it is
-    /// built from [Snapshot#areas].
+    /// The area under the lines that connect the points. These lines cross bucket boundaries, so
+    /// the result is computed from [Snapshot#areas].
     INTEGRAL,
-    /// The number of different values.
+    /// The number of distinct values.
     COUNT_DISTINCT,
-    /// The first point of each different value.
+    /// The first point of each distinct value.
     DISTINCT,
     /// The points with the largest values. Among equal values, the earlier point wins.
     TOP,
@@ -54,7 +55,8 @@ public record Aggregate(Kind kind, double argument) {
           || this == BOTTOM;
     }
 
-    /// Whether a bucket has several results. Only [Snapshot#select] computes these.
+    /// Whether the function returns several results per bucket. Only [Snapshot#select] computes
+    /// such functions.
     public boolean choosesSeveral() {
       return this == DISTINCT || this == TOP || this == BOTTOM;
     }

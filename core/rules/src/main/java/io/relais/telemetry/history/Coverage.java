@@ -8,15 +8,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Which messages a history has. The nodes of a cluster compare theirs.
+/// Describes which messages a history contains. The nodes of a cluster compare their coverages.
 ///
-/// @param parts by the name of the measurement
+/// @param parts the coverage of each measurement, by measurement name
 public record Coverage(Map<String, Part> parts) {
   public static final Coverage NONE = new Coverage(Map.of());
 
-  /// @param offset in the stream, up to which it has the messages, except for the gaps
+  /// The coverage of one measurement.
+  ///
+  /// @param offset the stream offset up to which the history contains all messages, except for the
+  ///   gaps
   public record Part(long stream, long offset, List<Curves.Gap> gaps) {
-    /// Whether it has everything that the other one has, up to its own offset.
+    /// Whether this part, up to its own offset, contains everything that `other` contains.
     private boolean includes(Part other) {
       return gaps.stream()
           .allMatch(
@@ -29,7 +32,8 @@ public record Coverage(Map<String, Part> parts) {
     }
   }
 
-  /// Whether it has all measurements of the other one, without a gap that the other one lacks.
+  /// Whether this coverage has all measurements of `other`, and has no gap in them that `other`
+  /// does not have too.
   public boolean includes(Coverage other) {
     return other.parts.entrySet().stream()
         .allMatch(

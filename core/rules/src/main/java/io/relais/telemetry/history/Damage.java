@@ -4,11 +4,11 @@ import java.nio.file.Path;
 
 /// Damage in the files of a history.
 ///
-/// @param subject distinguishes it from other damage
-/// @param message says what has happened, and what the operator can do
-/// @param isInUse whether it is in the files that a backup would copy
+/// @param subject identifies this damage among several
+/// @param message explains what happened, and what the operator can do
+/// @param isInUse whether the damage is in the files that a backup would copy
 public record Damage(String subject, String message, boolean isInUse) {
-  /// @param folder has the files of a history that could not be opened
+  /// @param folder the folder with the files of a history that could not be opened
   public static Damage ofFilesSetAside(Path folder) {
     return new Damage(
         folder.getFileName().toString(),

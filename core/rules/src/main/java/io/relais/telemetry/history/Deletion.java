@@ -4,19 +4,21 @@ import org.jspecify.annotations.Nullable;
 
 /// Selects values of a measurement for deletion.
 ///
-/// @param field null: all fields
-/// @param belowMillis the first time after the range
+/// @param field the field to delete, or null for all fields
+/// @param belowMillis the end of the time range, exclusive
 public record Deletion(TagFilter tags, @Nullable String field, long fromMillis, long belowMillis) {
-  /// Later than any point. Nanoseconds since 1970 fit into 64 bits until 2262.
+  /// A time later than any point. Nanoseconds since 1970 fit into 64 bits only until 2262.
   public static final long END_MILLIS = Long.MAX_VALUE / 1_000_000;
 
   /// What a deletion removes.
   ///
-  /// @param points those that lose at least one value
-  /// @param summaries those that have outlived their points. They are deleted whole
-  /// @param fromMillis the start of the range, or of the first of these summaries if that is
-  ///   earlier
-  /// @param belowMillis the same for the end
+  /// @param points the number of points that lose at least one value
+  /// @param summaries the number of affected summaries whose points have already expired. These
+  ///   summaries are deleted completely
+  /// @param fromMillis the start of the range, or the start of the first of these summaries if that
+  ///   is earlier
+  /// @param belowMillis the end of the range, or the end of the last of these summaries if that is
+  ///   later
   public record Extent(long points, long summaries, long fromMillis, long belowMillis) {}
 
   public static Deletion ofSeries(TagFilter tags) {

@@ -1,8 +1,8 @@
 package io.relais.telemetry.history;
 
-/// The files that the history can export.
+/// The file formats in which the history can export data.
 public enum ExportFormat {
-  /// A text that a spreadsheet would take for a formula gets a `'` before it.
+  /// CSV in which a `'` is put before any string that a spreadsheet would interpret as a formula.
   CSV("FORMAT csv, HEADER"),
   RAW_CSV("FORMAT csv, HEADER"),
   PARQUET("FORMAT parquet, COMPRESSION zstd, ROW_GROUP_SIZE 32768");

@@ -3,10 +3,12 @@ package io.relais.telemetry.history;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Keeps a text in CSV from becoming a formula, with a `'` wherever a spreadsheet may begin a cell:
-/// some split at semicolons or tabs. What looks guarded is guarded too, so that it can be undone.
+/// Prevents spreadsheets from interpreting a CSV string as a formula, by inserting a `'` wherever a
+/// cell with a formula could start. Some spreadsheets also split cells at semicolons or tabs. A
+/// string that already looks escaped is escaped again, so that the escaping is reversible.
 public final class FormulaGuard {
-  /// The guard goes between the two groups. Java and DuckDB read these alike.
+  /// Regular expressions for the places to escape. The `'` goes between the two groups. Java and
+  /// DuckDB interpret these expressions identically.
   public static final List<String> PLACES =
       List.of("(^|[;\\t\\r\\n])(['\" ]*[=+\\-@])", "(^)('*[\\t\\r\\n])");
 

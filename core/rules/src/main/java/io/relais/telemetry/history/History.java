@@ -16,58 +16,65 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The points that this node keeps for charts and queries. It is a sink that stores its offset
-/// together with the points, so it gets each point exactly once. A plugin provides it.
+/// The points that this node keeps for charts and queries. The history is a sink that stores its
+/// offset together with the points, so it receives each point exactly once. A plugin provides the
+/// implementation.
 ///
-/// Owner: its follower calls the methods of [Sink]. Any thread may call the others.
+/// Owner: the history's follower calls the methods of [Sink]. Any thread may call the other
+/// methods.
 public interface History extends Sink {
-  /// The keys of `telemetry.history`.
+  /// The settings under `telemetry.history`.
   interface Settings extends HistoryConfiguration {
-    /// @param folder null: everything stays in memory
-    /// @param spareBytes how much more the disk can take
+    /// Opens the history.
+    ///
+    /// @param folder the folder for the history's files, or null to keep everything in memory
+    /// @param spareBytes returns how many more bytes the disk can hold
     /// @param heapBytes how much of the heap the node may use
     History open(@Nullable Path folder, LongSupplier spareBytes, long heapBytes);
 
-    /// Reads all data in the folder of a history that is not open, and changes nothing.
+    /// Checks a history that is not open by reading all data in its folder. Changes nothing.
     ///
-    /// @return empty if it has found no damage
+    /// @return the damage that was found, or an empty list
     default List<Damage> check(Path folder) throws IOException {
       return List.of();
     }
   }
 
-  /// Fills an empty folder with the files that another history has lent.
+  /// Fills an empty folder with the files that another history provides through `lend`.
   interface Download {
     void into(Path folder) throws IOException;
   }
 
-  /// @param settings of the same class as those that opened it
-  /// @param rules those that write to the history
+  /// Applies new settings and rules.
+  ///
+  /// @param settings the new settings, of the same class as the settings that opened the history
+  /// @param rules the rules that write to the history
   void change(Settings settings, List<Rule> rules);
 
-  /// Names the rules that have one device each. There can be thousands, so their measurements
-  /// should be cheap. Call it before [#change].
+  /// Declares which rules belong to a single device each. There can be thousands of these rules, so
+  /// their measurements should need few resources. Call this before [#change].
   default void expectSmall(Set<String> rules) {}
 
-  /// A batch, and who hears what is rejected of it.
+  /// A batch, and the callback that is notified of its rejected points.
   record Write(Batch batch, Rejections rejections) {}
 
-  /// Writes batches of different rules, with less work than one by one. After a failure, some may
-  /// be stored.
+  /// Writes batches of different rules, more efficiently than one at a time. After a failure, some
+  /// of the batches may have been stored.
   default void write(List<Write> all) throws IOException, InterruptedException {
     for (Write pendingWrite : all) {
       write(pendingWrite.batch, pendingWrite.rejections);
     }
   }
 
-  /// Does not wait. False also if it is not known yet.
+  /// Whether the measurement has a series with these tags. Does not block, and returns false if
+  /// this is not known yet.
   default boolean hasSeries(String measurement, SortedMap<String, String> tags) {
     return false;
   }
 
-  /// Begins to check points for a [database][Rule#isDatabase].
+  /// Starts a check of points that are to be written to a [database][Rule#isDatabase].
   ///
-  /// @param allowsMixedTypes whether a field of a measurement may get both numbers and strings
+  /// @param allowsMixedTypes whether a field of a measurement may have both numbers and strings
   default WriteCheck checkWrite(String database, boolean allowsMixedTypes) throws IOException {
     throw new IOException("This history does not support databases");
   }
@@ -81,10 +88,11 @@ public interface History extends Sink {
     throw new QueryException(NoHistory.MISSING);
   }
 
-  /// How long it keeps the points of a rule, or at least their summaries.
+  /// Returns how long the history keeps the points of a rule, or at least their summaries.
   long keptMillis(String rule);
 
-  /// How long it keeps the points of a rule before it reduces them to summaries, or deletes them.
+  /// Returns how long the history keeps the points of a rule before it reduces them to summaries or
+  /// deletes them.
   default long keptPointsMillis(String rule) {
     return keptMillis(rule);
   }
@@ -95,52 +103,55 @@ public interface History extends Sink {
   /// The folders with damaged files that were set aside.
   List<Path> damaged() throws IOException;
 
-  /// All damage that an operator should know of. Does not wait.
+  /// Returns all damage that an operator should know about. Does not block.
   default List<Damage> damages() throws IOException {
     return damaged().stream().map(Damage::ofFilesSetAside).toList();
   }
 
-  /// Tells the history that it lacks messages which it had confirmed before this start, and which
-  /// the stream does not have any more. It then records the gap.
+  /// Reports that the history is missing messages that it had confirmed before this start, and that
+  /// are no longer in the stream. The history then records the gap.
   ///
   /// @param emptyBatch an empty batch at the offset from which the stream continues
   default void reportLoss(Batch emptyBatch) throws IOException {}
 
-  /// Keeps the files readable for the previous version while the condition holds. Call it before
-  /// [#change].
+  /// Keeps the files readable by the previous version as long as the condition is true. Call this
+  /// before [#change].
   default void keepOldFormatWhile(BooleanSupplier condition) {}
 
-  /// What is waiting to be deleted, as of the last maintenance. Does not wait.
+  /// Returns the pending deletions as of the last maintenance run. Does not block.
   default List<PendingDeletion> knownPendingDeletions() {
     return List.of();
   }
 
-  /// What is waiting to be deleted with the current rules.
+  /// Returns the pending deletions under the current rules.
   default List<PendingDeletion> pendingDeletions() throws IOException {
     return List.of();
   }
 
-  /// Lets a shorter retention apply now.
+  /// Applies a shortened retention immediately.
   ///
-  /// @param measurement null: all
+  /// @param measurement the name of the measurement, or null for all measurements
   default void applyRetention(@Nullable String measurement) throws IOException {}
 
-  /// Lets retention follow the system clock, however far that has jumped.
+  /// Makes retention follow the system clock, no matter how far the clock has jumped.
   default void trustClock() throws IOException {}
 
-  /// Null if this history can delete only whole series.
+  /// Returns the interface for changing stored values, or null if this history can delete only
+  /// whole series.
   default @Nullable Corrections corrections() {
     return null;
   }
 
   Coverage coverage() throws IOException;
 
-  /// Lets somebody read its files. New points wait meanwhile.
+  /// Lets a reader read the history's files. Writes of new points wait until the reader has
+  /// finished.
   void lend(Backup.Reader to) throws IOException;
 
-  /// Replaces everything by the history of another node. Only its follower may call this.
+  /// Replaces all data with the history of another node. Only this history's follower may call this
+  /// method.
   void replace(Download download) throws IOException;
 
-  /// Whether the disk can take so much more, and still has room for new points.
+  /// Whether the disk can hold this many more bytes and still have room for new points.
   boolean hasRoomFor(long bytes);
 }

@@ -8,15 +8,15 @@ import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Immutable tags that remember their [Series#key], for tags that many points share.
-@SuppressWarnings("JdkObsolete") // a Point has its tags as a SortedMap
+/// Immutable tags that cache their [Series#key]. Use them for tags that many points share.
+@SuppressWarnings("JdkObsolete") // Point requires its tags as a SortedMap
 public final class KeyedTags extends AbstractMap<String, String>
     implements SortedMap<String, String> {
   final String key;
 
   private final SortedMap<String, String> tags;
 
-  /// @param tags must not be changed afterwards
+  /// @param tags the tags, which the caller must not modify afterwards
   public KeyedTags(SortedMap<String, String> tags) {
     this.tags = Collections.unmodifiableSortedMap(tags);
     key = Series.key(tags);

@@ -7,7 +7,7 @@ import java.util.NavigableMap;
 public interface Measurement {
   String name();
 
-  /// By [Series#key].
+  /// Returns the series by their [Series#key].
   NavigableMap<String, Series> series();
 
   List<Column> columns(Column.Kind kind);

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Stands in for the history on a node that has no plugin for it. It is empty.
+/// An empty placeholder for the history, on a node that has no history plugin.
 public record NoHistory() implements History, History.Settings, Queries {
-  /// For an operator who asks for the history.
+  /// The error message for an operator who tries to use the history.
   public static final String MISSING =
       "This node has no history; add io.relais:relais-history to its class path, or use the full archive instead of the slim one";
 

@@ -6,22 +6,23 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Reads a [History]. A query that is wrong or takes too long throws [QueryException].
+/// Reads a [History]. A query that is invalid or takes too long throws [QueryException].
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread that may block.
 public interface Queries {
-  /// The file of an export. Closing deletes it, and lets the next export begin.
+  /// The file of an export. Closing the export deletes the file, and lets the next export begin.
   interface Export extends Closeable {
     Path file();
   }
 
-  /// The file of an import, which takes the place of an export.
+  /// The uploaded file of an import. It occupies the same slot as an export.
   interface Upload extends Export {
-    /// Whether it came as Parquet, and now has a JSON object in each line.
+    /// Whether the file was uploaded as Parquet, and has been converted to one JSON object per
+    /// line.
     boolean isJson();
   }
 
-  /// By name, ignoring case.
+  /// Returns the measurements, sorted by name, ignoring case.
   List<Measurement> measurements() throws IOException;
 
   Curves curves(Query query) throws IOException;
@@ -44,8 +45,8 @@ public interface Queries {
     return receive(file);
   }
 
-  /// Deletes series with all their points.
+  /// Deletes the matching series with all their points.
   ///
-  /// @return how many there were
+  /// @return the number of deleted series
   int delete(String measurement, TagFilter tags) throws IOException;
 }

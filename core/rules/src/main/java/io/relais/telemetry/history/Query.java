@@ -8,13 +8,14 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Asks for the values of a field over time.
+/// A query for the values of a field over time.
 ///
-/// @param field null: all fields without aggregation, which only exports allow
-/// @param belowMillis the first time after the range
-/// @param stepMillis ignored for the aggregate `none`. A multiple of [#MONTH_MILLIS] means calendar
-///   months
-/// @param zone in which steps begin at midnight; null: at multiples of their length in UTC
+/// @param field the field, or null for all fields without aggregation, which only exports allow
+/// @param belowMillis the end of the time range, exclusive
+/// @param stepMillis the length of a step, which is ignored for the aggregate `none`. A multiple of
+///   [#MONTH_MILLIS] means calendar months
+/// @param zone the time zone to whose midnight the steps are aligned, or null to align them to
+///   multiples of their length in UTC
 /// @param withPrevious whether each curve begins with its last value before the range
 public record Query(
     String measurement,
@@ -32,15 +33,16 @@ public record Query(
   /// The aggregate that weights each value by the time until the next one.
   public static final String TIME_WEIGHTED_MEAN = "time-weighted-mean";
 
-  /// Instead of an aggregate: the points at which the value changes. The step limits their number.
+  /// Used instead of an aggregate to select the points at which the value changes. The step limits
+  /// the number of these points.
   public static final String CHANGES = "changes";
 
   private static final Pattern AGGREGATE =
       Pattern.compile("mean|time-weighted-mean|min|max|last|count|sum|increase|none|p[1-9]\\d?");
   private static final int POINTS = 600;
 
-  /// Steps are whole minutes, quarters of an hour or hours where possible, so that summaries can
-  /// answer.
+  /// The steps to choose from. Where possible, they are whole minutes, quarter hours or hours, so
+  /// that queries can be served from summaries.
   private static final int[] STEP_SECONDS = {
     1, 2, 3, 5, 10, 15, 20, 30, 60, 120, 180, 300, 600, 900, 1_800, 3_600, 7_200, 10_800, 14_400,
     21_600, 43_200
@@ -68,7 +70,7 @@ public record Query(
     return AGGREGATE.matcher(name).matches();
   }
 
-  /// A round step that gives about 600 points.
+  /// Returns a round step that divides the range into about 600 points.
   public static long stepFor(long rangeMillis) {
     long minStepMillis = rangeMillis / (POINTS + POINTS / 4);
     return LongStream.concat(
@@ -79,7 +81,7 @@ public record Query(
         .orElse(TimeUnit.DAYS.toMillis(TimeUnit.MILLISECONDS.toDays(minStepMillis) + 1));
   }
 
-  /// The calendar months in a step; 0: steps have a fixed length.
+  /// The number of calendar months in a step, or 0 if steps have a fixed length.
   public int stepMonths() {
     return stepMillis % MONTH_MILLIS == 0 ? (int) (stepMillis / MONTH_MILLIS) : 0;
   }

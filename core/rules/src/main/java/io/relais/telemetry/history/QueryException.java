@@ -1,6 +1,6 @@
 package io.relais.telemetry.history;
 
-/// A query is wrong, or needs more time or memory than it may use.
+/// Thrown if a query is invalid, or needs more time or memory than it may use.
 public final class QueryException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -5,10 +5,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The points of one measurement that a [Snapshot] should read.
 ///
-/// @param groups the series of each result. No series is in two groups
-/// @param toNanos the last time in the range
-/// @param filter null: all points of these series
-/// @param budget is charged for every value that the scan returns
+/// @param groups the series, grouped by the result to which they contribute. No series is in two
+///   groups
+/// @param toNanos the end of the time range, inclusive
+/// @param filter the condition on points, or null for all points of these series
+/// @param budget the budget that is charged for every value that the scan returns
 public record Scan(
     Measurement measurement,
     List<List<Series>> groups,

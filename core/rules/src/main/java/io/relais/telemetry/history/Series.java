@@ -5,20 +5,21 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The tags that some points share, and the newest value of each field.
+/// A series: the points that have the same tags. Provides the tags and the newest value of each
+/// field.
 public interface Series {
-  /// @param text its beginning; null: the value is the number
+  /// @param text the beginning of a string value, or null if the value is `number`
   record Value(Column column, long timeNanos, double number, @Nullable String text) {}
 
-  /// Identifies the series in its measurement, and gives the order in lists.
+  /// The key that identifies the series within its measurement, and defines its order in lists.
   String key();
 
   SortedMap<String, String> tags();
 
-  /// One value for each field, by name.
+  /// Returns the newest value of each field, sorted by field name.
   List<Value> latest();
 
-  /// No tag contains the character 0.
+  /// Builds the key for a set of tags. The separator is U+0000, which no tag contains.
   static String key(SortedMap<String, String> tags) {
     if (tags instanceof KeyedTags keyed) {
       return keyed.key;

@@ -13,18 +13,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the query thread, during [History#read].
 public interface Snapshot {
-  /// The limit that returns all points.
+  /// The limit to pass in order to read all points.
   long NO_LIMIT = Long.MAX_VALUE;
 
   interface PointConsumer {
     /// @param group an index into [Scan#groups]
-    /// @param values one for each requested field
+    /// @param values one value for each requested field
     void accept(int group, Series series, long timeNanos, @Nullable Object[] values);
   }
 
   interface BucketConsumer {
     /// @param bucket an index into the start times of the buckets
-    /// @param values one for each requested aggregate
+    /// @param values one value for each requested aggregate
     void accept(int group, int bucket, @Nullable Object[] values);
   }
 
@@ -46,8 +46,9 @@ public interface Snapshot {
   /// The measurements of all rules that are not databases.
   List<Measurement> measurements();
 
-  /// The InfluxDB measurements of a database, each with only its own series, tags and fields. The
-  /// series still have [io.relais.telemetry.rule.Rule#MEASUREMENT_TAG], but the columns do not.
+  /// Returns the InfluxDB measurements of a database, each with only its own series, tags and
+  /// fields. The series still have the tag [io.relais.telemetry.rule.Rule#MEASUREMENT_TAG], but
+  /// there is no column for it.
   default List<Measurement> measurementsOf(String database) {
     return List.of();
   }
@@ -71,15 +72,16 @@ public interface Snapshot {
 
   /// Fails if some values of the fields remain only as summaries.
   ///
-  /// @param purpose what needs the points, for the error message
+  /// @param purpose the part of the query that needs the individual points, for the error message
   void requirePoints(Scan scan, List<Column> fields, String purpose);
 
-  /// Whether expired points remain only in a summary that has values in two of the buckets.
+  /// Whether a summary of expired points would have to be split, because it has values in two of
+  /// the buckets.
   boolean splitsSummary(Scan scan, long[] bucketStarts, Column field);
 
-  /// Finds the new points that would not be stored whole, because a summary covers their time.
+  /// Finds the new points that would not be stored in full, because a summary covers their time.
   ///
-  /// @return their indexes
+  /// @return the indexes of these points in `points`
   BitSet findSummarized(String measurement, List<Point> points);
 
   /// Aggregates a field for each group and time bucket that has values.
@@ -92,12 +94,13 @@ public interface Snapshot {
       List<Aggregate> aggregates,
       BucketConsumer consumer);
 
-  /// Reads the area of a number field for each group and time bucket that has values.
+  /// Reads the area under the curve of a numeric field, for each group and time bucket that has
+  /// values.
   void areas(Scan scan, long[] bucketStarts, Column field, AreaConsumer consumer);
 
   /// Reads the points that a selector, such as the maximum, chooses in each group and time bucket.
   ///
-  /// @param fields the selector applies to the first field
+  /// @param fields the fields to read. The selector applies to the first field
   void select(
       Scan scan,
       long[] bucketStarts,
@@ -105,6 +108,6 @@ public interface Snapshot {
       List<Column> fields,
       PointConsumer consumer);
 
-  /// Ends the query if it has timed out. Long computations must call this regularly.
+  /// Aborts the query if it has timed out. Long computations must call this regularly.
   void checkTimeout();
 }

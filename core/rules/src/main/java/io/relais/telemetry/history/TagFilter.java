@@ -3,7 +3,8 @@ package io.relais.telemetry.history;
 import java.util.Map;
 import java.util.Set;
 
-/// Selects series. A series must have each of these tags, with one of the values.
+/// Selects series by their tags. A series matches if it has each of these tags with one of the
+/// listed values.
 public record TagFilter(Map<String, Set<String>> tags) {
   public static final TagFilter ALL = new TagFilter(Map.of());
 

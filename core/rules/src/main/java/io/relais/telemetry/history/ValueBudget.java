@@ -31,7 +31,7 @@ public final class ValueBudget {
     charge(cost);
   }
 
-  /// @throws QueryException beyond the limit
+  /// @throws QueryException if the limit is exceeded
   public void charge(long values) {
     used += values;
     if (used > limit) {

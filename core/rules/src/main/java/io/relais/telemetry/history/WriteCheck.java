@@ -8,10 +8,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the thread of the request.
 public interface WriteCheck {
-  /// @return why the history would reject the point or one of its fields; null: it is accepted
+  /// @return why the history would reject the point or one of its fields, or null if the point is
+  ///   accepted
   @Nullable String check(Point point);
 
-  /// Whether an accepted point adds a series, or a field to a series. The check of another request
-  /// takes that into account only after the history has stored the point.
+  /// Whether an accepted point adds a series, or adds a field to a series. The checks of other
+  /// requests see the addition only after the history has stored the point.
   boolean hasGrown();
 }

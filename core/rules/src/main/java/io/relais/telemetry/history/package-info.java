@@ -1,4 +1,5 @@
-/// Stores points in DuckDB, and answers queries.
+/// The interface of the history, which stores points and runs queries on them. The built-in
+/// implementation uses DuckDB.
 @NullMarked
 package io.relais.telemetry.history;
 

@@ -34,14 +34,15 @@ record Arguments(List<Object> listed, Map<String, Object> named, Scope scope) {
     return Math.toIntExact(Python.integer(get(position, name, otherwise)));
   }
 
-  /// Without the first one.
+  /// Returns these arguments without the first positional argument.
   Arguments rest() {
     return new Arguments(listed.subList(Math.min(1, listed.size()), listed.size()), named, scope);
   }
 
-  /// As in Home Assistant, a conversion that fails needs the argument `default`.
+  /// Returns the result of a conversion, or the `default` argument if the conversion failed. As in
+  /// Home Assistant, a failed conversion without a `default` is an error.
   ///
-  /// @param result null: the value could not be converted
+  /// @param result the converted value, or null if the value could not be converted
   Object orDefault(@Nullable Object result, int position, Object value, String expectedType) {
     Object found = result == null ? find(position, "default") : result;
     if (found == null) {

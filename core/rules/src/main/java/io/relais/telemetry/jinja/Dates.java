@@ -15,7 +15,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The times of a template. Its local time is UTC, so that all nodes agree.
+/// Dates and times in templates. A template's local time zone is UTC, so that all nodes compute the
+/// same result.
 final class Dates {
   private static final DateTimeFormatter WRITTEN =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssxxx", Locale.ROOT);
@@ -40,8 +41,10 @@ final class Dates {
 
   private Dates() {}
 
-  /// @param value a time, seconds since 1970, or a text in ISO 8601
-  /// @return null if it is none of these
+  /// Converts a value to a time.
+  ///
+  /// @param value a time, seconds since 1970, or an ISO 8601 string
+  /// @return the time, or null if the value is none of these
   static @Nullable OffsetDateTime of(Object value, Scope scope) {
     if (value instanceof OffsetDateTime time) {
       return time;
@@ -61,7 +64,7 @@ final class Dates {
           ? local.atOffset(ZoneOffset.UTC)
           : (OffsetDateTime) time;
     } catch (DateTimeParseException e) {
-      return null; // the caller takes its default, or fails
+      return null; // the caller then uses its default, or fails
     }
   }
 

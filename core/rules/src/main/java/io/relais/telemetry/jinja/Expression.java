@@ -1,6 +1,6 @@
 package io.relais.telemetry.jinja;
 
-/// A parsed expression. Its value is one of those that [Python] describes.
+/// A parsed expression. It evaluates to one of the value types that [Python] describes.
 interface Expression {
   Object of(Scope scope);
 }

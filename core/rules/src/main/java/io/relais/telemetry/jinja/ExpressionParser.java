@@ -8,16 +8,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Parses an expression, with one method for each level of Jinja's precedence.
+/// Parses an expression, with one method for each of Jinja's precedence levels.
 ///
-/// Owner: the thread that parses.
+/// Owner: the parsing thread.
 final class ExpressionParser {
   private static final Set<String> COMPARISONS = Set.of("==", "!=", "<", "<=", ">", ">=", "in");
   private static final List<Set<String>> ARITHMETIC =
       List.of(Set.of("+", "-"), Set.of("~"), Set.of("*", "/", "//", "%"), Set.of("**"));
   private static final Set<String> AFTER_TEST = Set.of("else", "or", "and", "if");
 
-  /// Continues with the value on its left.
+  /// One operation in a chain, which is applied to the value on its left.
   private interface Step {
     Object after(Object left, Scope scope);
   }
@@ -65,7 +65,7 @@ final class ExpressionParser {
     return steps.isEmpty() ? first : chain(first, steps);
   }
 
-  /// A loop, so that a long chain needs no deep stack.
+  /// Applies the steps in a loop instead of recursively, so that a long chain needs no deep stack.
   private static Expression chain(Expression first, List<Step> steps) {
     return scope -> {
       scope.spend(Scope.STEP * (1 + steps.size()));

@@ -11,8 +11,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The filters and tests. Where Home Assistant has replaced one of Jinja, it is that of Home
-/// Assistant. None takes a regular expression, because Java's cannot be bounded.
+/// The filters and tests. Where Home Assistant overrides a Jinja filter or test, this class follows
+/// Home Assistant. None of them takes a regular expression, because the running time of Java's
+/// regular expressions cannot be bounded.
 final class Filters {
   private static final Pattern WORD = Pattern.compile("[^-\\s({\\[<]++");
 

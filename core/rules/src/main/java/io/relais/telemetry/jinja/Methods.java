@@ -110,7 +110,8 @@ final class Methods {
     return (value, args) -> result.apply(string(value, args.scope()), args);
   }
 
-  /// The methods of `String` take quadratic time for some letters.
+  /// Changes the case of each code point separately, because the case conversions of `String` take
+  /// quadratic time for some letters.
   private static String recased(String text, IntUnaryOperator letter) {
     int[] letters = text.codePoints().map(letter).toArray();
     return new String(letters, 0, letters.length);
@@ -137,7 +138,7 @@ final class Methods {
     return text.substring(start, end);
   }
 
-  /// @param maxSplits cuts; negative: all
+  /// @param maxSplits the maximum number of splits, or a negative number for no limit
   private static List<Object> split(String text, Object separator, int maxSplits, Arguments args) {
     int limit = maxSplits < 0 ? -1 : maxSplits + 1;
     if (separator instanceof Python.None) {

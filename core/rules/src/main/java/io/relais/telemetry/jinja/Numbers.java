@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Converts and rounds numbers. A result of null means that the value is no number.
+/// Converts and rounds numbers. A result of null means that the value is not a number.
 final class Numbers {
   private static final int CHARS_MAX = 100;
   private static final Pattern DECIMAL =
@@ -88,7 +88,8 @@ final class Numbers {
     double factor = StrictMath.pow(10, digits);
     double result =
         switch (method) {
-          case "ceil" -> Math.ceil(number * factor) / factor + 0.0; // not -0.0
+          // adding 0.0 turns -0.0 into 0.0
+          case "ceil" -> Math.ceil(number * factor) / factor + 0.0;
           case "floor" -> Math.floor(number * factor) / factor + 0.0;
           case "half" -> Math.rint(number * 2) / 2 + 0.0;
           default ->

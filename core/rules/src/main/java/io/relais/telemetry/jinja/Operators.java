@@ -56,7 +56,9 @@ final class Operators {
         : left.equals(right);
   }
 
-  /// @return NaN if one of them is that
+  /// Compares two values.
+  ///
+  /// @return a negative number, zero or a positive number, or NaN if either value is NaN
   private static double order(Object left, Object right, Scope scope) {
     if (left instanceof String leftString && right instanceof String other) {
       return Printer.text(leftString, scope).compareTo(other);

@@ -18,7 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.core.io.JsonStringEncoder;
 
-/// Writes values as Python does.
+/// Formats values as Python does.
 final class Printer {
   private static final Pattern PERCENT =
       Pattern.compile("%(?<zero>0?)(?<width>\\d{0,2})(?:\\.(?<digits>\\d{1,2}))?(?<type>.?)");
@@ -26,7 +26,7 @@ final class Printer {
       Pattern.compile(
           "\\{(?<position>\\d?)(?::(?<zero>0?)(?<width>\\d{0,2})(?:\\.(?<digits>\\d{1,2}))?(?<type>[a-zX]))?}");
 
-  /// `tojson` is Jinja's filter, and `to_json` that of Home Assistant.
+  /// The output style. `tojson` is Jinja's filter, and `to_json` is Home Assistant's filter.
   enum Style {
     PYTHON,
     TOJSON,
@@ -35,7 +35,8 @@ final class Printer {
 
   private Printer() {}
 
-  /// Spends the length of the result, which pays for one pass over it.
+  /// Converts a value to a string. Charges the length of the result to the scope's budget, which
+  /// covers one pass over the string.
   static String text(Object value, Scope scope) {
     String text =
         switch (value) {

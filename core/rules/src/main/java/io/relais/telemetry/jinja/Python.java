@@ -23,9 +23,9 @@ final class Python {
 
   record Undefined(String name) {}
 
-  /// The only value that a template can change.
+  /// The only kind of value that a template can modify.
   ///
-  /// Owner: its [Scope].
+  /// Owner: the [Scope] of the rendering.
   static final class Namespace {
     final Map<String, Object> members;
 
@@ -36,7 +36,9 @@ final class Python {
 
   private Python() {}
 
-  /// @param value of a payload, or an element of a list or map
+  /// Converts a Java value to a template value.
+  ///
+  /// @param value a value from a payload, or an element of a list or map
   static Object of(@Nullable Object value) {
     return switch (value) {
       case null -> NONE;
@@ -105,7 +107,7 @@ final class Python {
     throw typeMismatch(value, "an integer");
   }
 
-  /// 1, 1.0 and true are the same key.
+  /// Normalizes a map key, so that 1, 1.0 and true are the same key.
   static Object key(Object value, Scope scope) {
     require(!(value instanceof List || value instanceof Map), "uses a list or an object as a key");
     scope.spend(value instanceof String text ? text.length() : 0);

@@ -7,17 +7,17 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The variables of one rendering, and the work that it may still do.
+/// The variables of one rendering of a template, and its remaining work budget.
 ///
-/// Owner: the thread that renders. Limits: [#UNITS_MAX], of which a character takes one, and any
-/// other step [#STEP].
+/// Owner: the rendering thread. Limits: [#UNITS_MAX] units of work. A character costs one unit, and
+/// any other step costs [#STEP] units.
 final class Scope {
   static final long STEP = 40;
   private static final long UNITS_MAX = 1_000_000;
 
   final long nowMillis;
   final Function<String, @Nullable Object> json;
-  String jump = ""; // break or continue, until its loop has seen it
+  String jump = ""; // a pending "break" or "continue", until the enclosing loop handles it
   private final Map<String, ?> given;
   private Map<String, Object> assigned = new HashMap<>();
   private long spent;
@@ -33,7 +33,7 @@ final class Scope {
     require(spent <= UNITS_MAX, "needs too many steps or too much memory");
   }
 
-  /// For a search that compares the part at each position.
+  /// Charges for a substring search that compares `part` at each position of `text`.
   void spendSearch(String text, String part) {
     spend(text.length() * (1L + part.length() / 16));
   }
@@ -53,7 +53,7 @@ final class Scope {
     assigned.put(name, value);
   }
 
-  /// What a part assigns ends with it.
+  /// Runs a part of the template in a nested scope. Its assignments are discarded when it finishes.
   void nested(Runnable part) {
     spend(STEP * (1 + assigned.size()));
     Map<String, Object> outer = assigned;

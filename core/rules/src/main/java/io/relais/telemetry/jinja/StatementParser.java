@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Parses text, output, and the tags `if`, `for` and `set`.
+/// Parses literal text, `{{ ... }}` output, and the `if`, `for` and `set` tags.
 ///
-/// Owner: the thread that parses.
+/// Owner: the parsing thread.
 final class StatementParser {
   private static final Set<String> ENDS = Set.of("elif", "else", "endif", "endfor", "endset");
 
@@ -21,7 +21,7 @@ final class StatementParser {
 
   private final Tokens tokens;
   private final ExpressionParser expressions;
-  private int loops; // around the position
+  private int loops; // the number of loops that enclose the current position
 
   StatementParser(Tokens tokens) {
     this.tokens = tokens;

@@ -7,27 +7,32 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A Jinja template, with the filters of Home Assistant. It can come from a stranger: it sees only
-/// the values that it is given, calls only what [Filters] and [Methods] list, and gives the same
-/// result on every node. Immutable.
+/// A Jinja template, with the filters of Home Assistant. A template may come from an untrusted
+/// source: it sees only the values that it is given, can call only what [Filters] and [Methods]
+/// define, and gives the same result on every node. Immutable.
 ///
-/// Limits: [#CHARS_MAX], and those of [Tokens] and [Scope].
+/// Limits: [#CHARS_MAX], and the limits of [Tokens] and [Scope].
 public final class Template {
   public static final int CHARS_MAX = 8_192;
 
   private final StatementParser.Statement body;
 
-  /// @throws TemplateException if it is wrong, or has a part of Jinja that is not built in
+  /// @throws TemplateException if the template is invalid, or uses a Jinja feature that is not
+  ///   supported
   public Template(String text) {
     require(text.length() <= CHARS_MAX, "has more than 8,192 characters");
     body = new StatementParser(new Tokens(text)).whole();
   }
 
-  /// @param variables maps, lists, texts, numbers, booleans and null
-  /// @param nowMillis for `now()`
-  /// @param json reads a text for `from_json`, or throws an `IllegalArgumentException`
-  /// @return without spaces at its ends
-  /// @throws TemplateException if it does not fit these values, or reaches a limit
+  /// Renders the template.
+  ///
+  /// @param variables the variables by name. Their values may be maps, lists, strings, numbers,
+  ///   booleans and null
+  /// @param nowMillis the time that `now()` returns
+  /// @param json parses a string for `from_json`, or throws an `IllegalArgumentException`
+  /// @return the output, without leading and trailing whitespace
+  /// @throws TemplateException if the template cannot be evaluated with these values, or reaches a
+  ///   limit
   public String render(
       Map<String, ?> variables, long nowMillis, Function<String, @Nullable Object> json) {
     var out = new StringBuilder();
@@ -41,7 +46,7 @@ public final class Template {
     return out.toString().strip();
   }
 
-  /// A text as a template must write it.
+  /// Quotes and escapes a string as a template literal.
   public static String quoted(String text) {
     return "'" + text.replace("\\", "\\\\").replace("'", "\\'") + "'";
   }

@@ -1,7 +1,8 @@
 package io.relais.telemetry.jinja;
 
-/// Why a template has no result. Its message continues "The template". It has no stack trace,
-/// because each message of a device can cause one.
+/// Thrown if a template cannot be parsed or rendered. The message completes a sentence that starts
+/// with "The template". The exception has no stack trace, because every message from a device can
+/// cause one.
 public final class TemplateException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 
@@ -26,7 +27,7 @@ public final class TemplateException extends IllegalArgumentException {
     return new TemplateException("uses " + feature + ", which Relais does not support");
   }
 
-  /// Whether it has used an undefined value. That is usual where several values share a topic.
+  /// Whether the template used an undefined value. This is normal if several values share a topic.
   public boolean lacksValue() {
     return lacksValue;
   }

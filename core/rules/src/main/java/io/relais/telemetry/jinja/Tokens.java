@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Splits a template into tokens, and is the position of its parser.
+/// Splits a template into tokens, and tracks the parser's position in them.
 ///
-/// Owner: the thread that parses. Limits: [#DEPTH_MAX].
+/// Owner: the parsing thread. Limits: a nesting depth of [#DEPTH_MAX].
 final class Tokens {
   private static final int DEPTH_MAX = 100;
   private static final Pattern TAG = Pattern.compile("\\{[{%#][-+]?");
@@ -117,7 +117,7 @@ final class Tokens {
     at++;
   }
 
-  /// A backslash that begins no known escape stays.
+  /// Reads an escape sequence. A backslash that does not start a known escape sequence is kept.
   private char escaped() {
     char letter = source.charAt(at + 1);
     if (letter == 'u' || letter == 'x') {
@@ -138,7 +138,8 @@ final class Tokens {
     return tokens.get(next).kind == kind;
   }
 
-  /// The name or sign that many tokens ahead; empty: something else is there.
+  /// Returns the name or symbol that is `ahead` tokens ahead, or an empty string if that token is
+  /// of another kind.
   String word(int ahead) {
     Token token = tokens.get(Math.min(next + ahead, tokens.size() - 1));
     return token.kind == Kind.WORD ? token.text : "";

@@ -1,4 +1,4 @@
-/// Evaluates the part of Jinja that discovery messages use. Begin with [Template].
+/// Evaluates the subset of Jinja that discovery messages use. Start with [Template].
 @NullMarked
 package io.relais.telemetry.jinja;
 

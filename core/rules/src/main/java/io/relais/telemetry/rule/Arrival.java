@@ -10,15 +10,17 @@ import io.relais.storage.StreamBlock;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A message as a rule gets it.
+/// A message as a rule receives it.
 ///
-/// @param nanos when it arrived, since 1970
-/// @param births gives the summary of the Sparkplug birth that a topic had then, or an empty text
+/// @param nanos the arrival time, in nanoseconds since 1970
+/// @param births returns the summary of the Sparkplug birth message that applied to a topic at the
+///   time of arrival, or an empty string
 public record Arrival(Message message, long nanos, UnaryOperator<String> births) {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   public static Arrival of(StreamBlock.Entry entry, long stream, Births births) {
-    // The offset makes the time unique, and the same at each attempt and on each node.
+    // Adding the offset makes the time unique, while keeping it the same for every attempt and on
+    // every node.
     long nanos = entry.arrivalMillis() * NANOS_PER_MILLI + entry.offset() % NANOS_PER_MILLI;
     return new Arrival(entry.message(), nanos, topic -> births.at(topic, stream, entry.offset()));
   }
@@ -27,7 +29,7 @@ public record Arrival(Message message, long nanos, UnaryOperator<String> births)
     return new Arrival(message, System.currentTimeMillis() * NANOS_PER_MILLI, births);
   }
 
-  /// A message that has not passed the broker.
+  /// Creates an arrival for a message that has not passed through the broker.
   public static Arrival now(
       String topic, byte[] payload, @Nullable String contentType, UnaryOperator<String> births) {
     Properties.Builder properties = Properties.builder();

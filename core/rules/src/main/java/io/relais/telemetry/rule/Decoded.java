@@ -3,12 +3,13 @@ package io.relais.telemetry.rule;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a [Decoder] has made of a payload.
+/// The result of decoding a payload with a [Decoder].
 ///
-/// @param format [Format#AUTO] for a plain value
-/// @param tree all of it, see [Trees]
-/// @param readings null: the format has none of its own, so the rule says where they are
-/// @param problem why a part is missing among the readings
+/// @param format the format of the payload, or [Format#AUTO] for a plain value
+/// @param tree the whole decoded payload, see [Trees]
+/// @param readings the readings that the format itself defines, or null if the rule has to specify
+///   where they are
+/// @param problem why a part of the payload is missing from the readings
 public record Decoded(
     Format format,
     @Nullable Object tree,
@@ -18,7 +19,8 @@ public record Decoded(
     this(format, tree, null, null);
   }
 
-  /// Whether the sender has said which values are texts, so that `"21"` is no number.
+  /// Whether the sender has declared which values are strings, so that `"21"` must not be read as a
+  /// number.
   public boolean isTyped() {
     return switch (format) {
       case TEXT, LINE_PROTOCOL, SENML, PROTOBUF, SPARKPLUG -> true;

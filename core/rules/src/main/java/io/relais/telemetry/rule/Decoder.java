@@ -18,7 +18,7 @@ public final class Decoder {
   private final Libraries libraries;
   private final Libraries.@Nullable Parser protobuf;
 
-  /// @throws IllegalArgumentException if the `.proto` file is wrong
+  /// @throws IllegalArgumentException if the `.proto` file is invalid
   public Decoder(String ruleName, Layout layout, Libraries libraries) {
     this.ruleName = ruleName;
     this.libraries = libraries;
@@ -35,10 +35,11 @@ public final class Decoder {
     return decode(formatOf(arrival), arrival);
   }
 
-  /// Decodes a binary payload for people. If nothing names the format of a payload that is no text,
-  /// this takes CBOR or MessagePack if all of it is an object, or an array of objects.
+  /// Decodes a binary payload for display. If the format of a binary payload is not specified, this
+  /// method tries CBOR and MessagePack, and accepts the result if the whole payload is an object or
+  /// an array of objects.
   ///
-  /// @return null if the payload is text, or of no known format
+  /// @return null if the payload is text, or its format is unknown
   public @Nullable Decoded reveal(Arrival arrival) throws Unreadable {
     Format named = formatOf(arrival);
     boolean isText = isText(arrival.message().payload());
@@ -67,7 +68,7 @@ public final class Decoder {
           ? decoded
           : null;
     } catch (Unreadable e) {
-      return null; // it has another format
+      return null; // the payload is in another format
     }
   }
 
@@ -98,7 +99,8 @@ public final class Decoder {
 
   private Decoded decode(Format as, Arrival arrival) throws Unreadable {
     byte[] payload = arrival.message().payload();
-    // Protobuf writes nothing if all values are 0. If that is retained, it deletes.
+    // An empty Protobuf payload is valid: it means that all values are 0. If it is retained,
+    // however, it deletes the retained message.
     if (payload.length == 0 && (as != Format.PROTOBUF || arrival.message().retain())) {
       return new Decoded(Format.AUTO, null);
     }

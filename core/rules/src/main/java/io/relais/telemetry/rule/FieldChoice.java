@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Says which values of a reading a rule keeps, and under which names. Nested values get names like
-/// `a.b.0`, as on the Topics page of the dashboard. Immutable.
+/// Decides which values of a reading a rule keeps, and under which names. Nested values get names
+/// like `a.b.0`, as on the dashboard's Topics page. Immutable.
 public final class FieldChoice {
   private static final int DEPTH_MAX = 8;
 
@@ -23,10 +23,11 @@ public final class FieldChoice {
   private final boolean keepsOthers;
   private final Map<String, Mapping> listed = new HashMap<>();
 
-  /// No other field may overwrite one that is listed.
+  /// The names under which the listed fields are stored. An unlisted field must not overwrite them.
   private final Set<String> targets = new HashSet<>();
 
-  /// The paths of time, tags and the like.
+  /// The paths that supply the time, the tags and the name of a reading, and are not stored as
+  /// fields.
   private final Set<String> used = new HashSet<>();
 
   private final Set<String> ignored;
@@ -62,10 +63,10 @@ public final class FieldChoice {
     return !watched.isEmpty() && watched.contains(name);
   }
 
-  /// How the rule stores the single value at a path of a reading.
+  /// Returns how the rule stores the single value at a path of a reading.
   ///
-  /// @param prefix comes before all names
-  /// @param path empty: the reading is a single value
+  /// @param prefix the prefix for all field names
+  /// @param path the path of the value, or an empty string if the reading is a single value
   /// @return null if the rule does not keep the value
   public @Nullable Mapping mappingOf(String prefix, String path) throws Unreadable {
     Object tree = 0;
@@ -78,7 +79,9 @@ public final class FieldChoice {
     return chosen.isEmpty() ? null : chosen.getFirst();
   }
 
-  /// @param prefix comes before all names
+  /// Passes each value that the rule keeps to `taker`.
+  ///
+  /// @param prefix the prefix for all field names
   void choose(String prefix, @Nullable Object values, Points points, Taker taker)
       throws Unreadable {
     new Walk(prefix, points, taker).visit("", values, null, 0);
@@ -95,7 +98,7 @@ public final class FieldChoice {
       this.taker = taker;
     }
 
-    /// @param outer the listed object that contains this value
+    /// @param outer the mapping of the listed object that contains this value, or null
     void visit(String path, @Nullable Object value, @Nullable Mapping outer, int depth)
         throws Unreadable {
       String full = Trees.join(prefix, path);
@@ -145,7 +148,7 @@ public final class FieldChoice {
           ? new Mapping(source, source, 1, 0)
           : null;
     }
-    // Beside all other fields, short names could clash.
+    // If the rule also keeps all other fields, short names could clash with them.
     boolean isShort = !keepsOthers && outer.name().equals(outer.from());
     String rest = source.substring(Math.min(source.length(), outer.from().length() + 1));
     String name = Trees.join(isShort ? "" : outer.name(), rest);

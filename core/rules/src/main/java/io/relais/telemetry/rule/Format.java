@@ -2,7 +2,7 @@ package io.relais.telemetry.rule;
 
 import java.util.Locale;
 
-/// How a payload is written.
+/// The format of a payload.
 public enum Format {
   AUTO,
   JSON,
@@ -17,7 +17,7 @@ public enum Format {
   PROTOBUF,
   SPARKPLUG;
 
-  /// As in the configuration.
+  /// The name of the format in the configuration.
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

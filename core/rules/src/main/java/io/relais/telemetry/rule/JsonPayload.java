@@ -21,18 +21,20 @@ import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonReadFeature;
 
-/// Reads JSON into a tree, also with the words that programs print for a broken number.
+/// Parses JSON into a tree. Also accepts the words that programs print for an invalid number, such
+/// as `nan` or `ovf`.
 ///
 /// Owner: the thread that reads the message.
 public final class JsonPayload {
-  /// A double loses digits of a longer number.
+  /// A double would lose digits of a number with more characters than this.
   private static final int DOUBLE_CHARS_MAX = 18;
 
   private static final Pattern NESTED = Pattern.compile("\\s*+\\[?\\s*+\\{\\s*+\"");
   private static final Pattern NO_NUMBER =
       Pattern.compile("(?i)[-+]?(nan|infinity|inf|ovf|none|undefined)(?=\\s*+[,}\\]])");
 
-  /// The factory caches names. That cache must stay small, and must not decide what is readable.
+  /// The factory caches field names. That cache must stay small, and an overflow of it must not
+  /// make a payload unreadable.
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)
@@ -53,7 +55,7 @@ public final class JsonPayload {
     this.readsNested = readsNested;
   }
 
-  /// @param readsNested whether texts that contain JSON are read too
+  /// @param readsNested whether strings that contain JSON are parsed too
   public static @Nullable Object read(String text, boolean readsNested) throws Unreadable {
     try {
       return new JsonPayload(readsNested).parse(text, 0);
@@ -66,12 +68,12 @@ public final class JsonPayload {
     }
   }
 
-  /// For a file, whose values are read one by one with [#next].
+  /// Creates a parser for a file, whose values are then read one at a time with [#next].
   public static JsonParser parser(Reader text) {
     return JSON.createParser(ObjectReadContext.empty(), text);
   }
 
-  /// The value that begins at the current token.
+  /// Reads the value that begins at the parser's current token.
   public static @Nullable Object next(JsonParser parser) throws Unreadable {
     return new JsonPayload(false).value(parser, 0);
   }
@@ -93,7 +95,7 @@ public final class JsonPayload {
       var at = e.getLocation();
       String where =
           at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
-      // The rest of Jackson's message is about its own settings.
+      // Cut off the part of Jackson's message that is about Jackson's own settings.
       String detail =
           String.valueOf(e.getOriginalMessage())
               .split(": enable `| \\((start marker|for |not recognized)", 2)[0];
@@ -131,12 +133,13 @@ public final class JsonPayload {
     };
   }
 
-  /// Whether a text begins like a JSON object, or like an array of them.
+  /// Whether a string begins like a JSON object, or like an array of objects.
   public static boolean isNested(String text) {
     return NESTED.matcher(text).lookingAt();
   }
 
-  /// Keeps the digits that a double would lose, as in a time or in the version `1.10`.
+  /// Reads a floating-point number. Uses a `BigDecimal` if a double would lose digits, as in a
+  /// timestamp or in the version `1.10`.
   private static Number fraction(JsonParser parser) {
     if (parser.isNaN()) {
       return Double.NaN;
@@ -152,7 +155,8 @@ public final class JsonPayload {
     return parser.getDoubleValue();
   }
 
-  /// Replaces [#NO_NUMBER] outside of quotes. All columns stay the same, for error messages.
+  /// Replaces matches of [#NO_NUMBER] outside of quotes with `NaN`. The replacement is padded, so
+  /// that the column numbers in error messages stay correct.
   private static String withNaN(String text) {
     var repaired = new StringBuilder(text.length());
     Matcher word = NO_NUMBER.matcher(text);

@@ -4,17 +4,17 @@ import java.time.ZoneId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where a rule finds things in a payload. Paths are like `a.b.0`.
+/// Where a rule finds the parts of a payload. Paths have the form `a.b.0`.
 ///
-/// @param proto the text of a `.proto` file
-/// @param readings the path of an array whose elements are read one by one
-/// @param nameField the path of a text that names the values of a reading
-/// @param valueField the path of the only part of a reading that has values
-/// @param tags the paths of values that tell devices apart
+/// @param proto the content of a `.proto` file
+/// @param readings the path of an array whose elements are separate readings
+/// @param nameField the path of a string that names the values of a reading
+/// @param valueField the path of the only part of a reading that contains values
+/// @param tags the paths of values that distinguish devices
 /// @param ignore the paths of parts that are left out
-/// @param timeZone of times without an offset; null: UTC
-/// @param timeFormat a pattern of `DateTimeFormatter`; null: the usual spellings
-/// @param readingPath a [ReadingPath], in place of `readings`
+/// @param timeZone the time zone for times without an offset, or null for UTC
+/// @param timeFormat a `DateTimeFormatter` pattern, or null to accept the common formats
+/// @param readingPath a [ReadingPath], as an alternative to `readings`
 public record Layout(
     Format format,
     @Nullable String proto,
@@ -57,7 +57,7 @@ public record Layout(
         format, proto, protoMessage, null, null, null, List.of(), List.of(), null, null);
   }
 
-  /// Whether the rule names the path to the readings of a batch.
+  /// Whether the rule specifies the path to the readings of a batch.
   public boolean hasReadings() {
     return readings != null || readingPath != null;
   }

@@ -3,18 +3,19 @@ package io.relais.telemetry.rule;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What rules need from other people's libraries. A plugin provides it, with the keys of
-/// `telemetry.payloads`. All values are [Trees].
+/// The functions that rules need from third-party libraries. A plugin provides the implementation,
+/// together with the `telemetry.payloads` settings. All values are [Trees].
 ///
-/// The methods that take a text throw an `IllegalArgumentException` if it is wrong. Its message
-/// continues a sentence that begins with the key. What they return belongs to one thread.
+/// The methods that take a string throw an `IllegalArgumentException` if the string is invalid. The
+/// exception message completes a sentence that begins with the name of the setting. The objects
+/// that these methods return must be used by only one thread.
 public interface Libraries {
   interface Parser {
     @Nullable Object parse(byte[] payload) throws Unreadable;
   }
 
   interface Expression {
-    /// @param millis the time that the expression takes for now
+    /// @param millis the time that the expression uses as the current time
     /// @return null if there is no result
     @Nullable Object evaluate(@Nullable Object input, Map<String, ?> variables, long millis)
         throws Unreadable;
@@ -28,7 +29,8 @@ public interface Libraries {
 
   @Nullable Object messagePack(byte[] payload) throws Unreadable;
 
-  /// @param message null: the only one that no other contains
+  /// @param message the name of the message type, or null for the only type that no other type
+  ///   contains
   Parser protobuf(String proto, @Nullable String message);
 
   Expression expression(String jsonata);

@@ -19,18 +19,20 @@ public final class LinePayload {
   private final Trees.Budget budget = new Trees.Budget();
   private int at;
 
-  /// @param ruleName any other measurement becomes the tag `measurement`
+  /// @param ruleName the name of the rule. A measurement with a different name is stored in the
+  ///   `measurement` tag
   public LinePayload(String text, String ruleName) {
     this.text = text;
     this.ruleName = ruleName;
   }
 
-  /// Whether the second word of the text starts with `name=`.
+  /// Whether the text looks like line protocol, because its second word starts with `name=`.
   public boolean isLikely() {
     return text.indexOf('=') >= 0 && nextLine() && looksLikeLine();
   }
 
-  /// The tree has the tags and fields of the line, or an array of these for several lines.
+  /// Parses all lines. The resulting tree contains the tags and fields of the line, or an array of
+  /// such objects if there are several lines.
   public Decoded read() throws Unreadable {
     List<Reading> lines = new ArrayList<>();
     List<Object> tree = new ArrayList<>();
@@ -69,7 +71,8 @@ public final class LinePayload {
 
   private Reading line() throws Unreadable {
     String measurement = word(" ,");
-    // In `temp=21 hum=40`, each temperature would become a series.
+    // Reject "=" in the measurement. Otherwise, in `temp=21 hum=40`, each temperature would become
+    // a separate series.
     expect(
         !measurement.isEmpty() && measurement.indexOf('=') < 0,
         "a measurement before the fields, like air temp=21,hum=40, or the pairs format in the rule");

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A topic filter whose levels can have names, like `plant/{site}/{machine}`. Immutable.
 public final class NamedFilter {
-  /// As the last level, all further levels of a topic name the field.
+  /// The placeholder that, as the last level of a filter, makes all remaining levels of a topic the
+  /// field name.
   public static final String FIELD_LEVELS = "{field...}";
 
   private static final String FIELD = "field";
@@ -27,21 +28,22 @@ public final class NamedFilter {
   private static final int LENGTH_MAX = 1_024;
   private static final Pattern NAMED = Pattern.compile("\\{[A-Za-z][A-Za-z0-9_-]{0,63}}");
 
-  /// What a topic says about its points.
+  /// The tags and the field name that are taken from a topic.
   ///
-  /// @param field the level `{field}`; empty: there is none
+  /// @param field the value of the `{field}` level, or an empty string if there is none
   public record Match(SortedMap<String, String> tags, String field) {}
 
-  /// @param text as in an MQTT filter
+  /// @param text the level as it is written in an MQTT filter
   private record Level(String text, @Nullable String name) {}
 
   private final List<Level> levels = new ArrayList<>();
   private final boolean tagsTopic;
 
-  /// All that [#FIELD_LEVELS] can stand for; empty: anything.
+  /// The topic endings that [#FIELD_LEVELS] may match. If the set is empty, any ending matches.
   private final SortedSet<String> endings = new TreeSet<>();
 
-  /// With [#FIELD_LEVELS], a rule that lists its fields matches only their topics.
+  /// Creates the filter of a rule. If the filter ends with [#FIELD_LEVELS] and the rule lists its
+  /// fields, only the topics of those fields match.
   public static NamedFilter of(Rule rule) {
     var filter = new NamedFilter(rule.filter());
     if (rule.filter().endsWith(FIELD_LEVELS) && !rule.otherFields()) {
@@ -49,7 +51,7 @@ public final class NamedFilter {
         if (field.template() != null) {
           continue;
         }
-        String from = field.from() + "."; // any dot can be where the topic ends
+        String from = field.from() + "."; // the topic may end at any dot in the field's path
         for (int dot = from.indexOf('.'); dot >= 0; dot = from.indexOf('.', dot + 1)) {
           filter.endings.add(from.substring(0, dot));
         }
@@ -84,7 +86,7 @@ public final class NamedFilter {
     endings.add(ending);
   }
 
-  /// A filter that covers both; null: no topic matches both.
+  /// Returns a filter that covers both filters, or null if no topic matches both.
   private static @Nullable String merged(String first, String second) {
     String[] left = first.split("/", -1);
     String[] right = second.split("/", -1);
@@ -103,8 +105,8 @@ public final class NamedFilter {
     return both.toString();
   }
 
-  /// @param filter if it is empty, as in a database, no topic matches
-  /// @throws IllegalArgumentException with what is wrong
+  /// @param filter the filter. An empty filter, which a database has, matches no topic
+  /// @throws IllegalArgumentException if the filter is invalid. The message describes the problem
   public NamedFilter(String filter) {
     require(
         filter.length() <= LENGTH_MAX,
@@ -159,15 +161,16 @@ public final class NamedFilter {
     }
   }
 
-  /// Whether topics give this tag, even if one has an empty level there. SQL ignores case, so this
-  /// does too.
+  /// Whether this filter derives this tag from topics, even if the level is empty in a particular
+  /// topic. The comparison ignores case, because SQL does.
   public boolean givesTag(String tag) {
     return tagsTopic && TOPIC.equalsIgnoreCase(tag)
         || levels.stream()
             .anyMatch(level -> tag.equalsIgnoreCase(level.name) && !FIELD.equals(level.name));
   }
 
-  /// Whether a series can come from this filter, and not only from an earlier one.
+  /// Whether a series with these tags can come from this filter, rather than only from an earlier
+  /// filter of the rule.
   public boolean fits(Map<String, String> tags) {
     if (levels.isEmpty()) {
       return tags.containsKey(Rule.MEASUREMENT_TAG);
@@ -182,12 +185,13 @@ public final class NamedFilter {
                     level.name == null || level.name.equals(FIELD) || tags.containsKey(level.name));
   }
 
-  /// The MQTT filter, with `+` for each name.
+  /// Returns the MQTT filter, with `+` for each named level.
   public String topicFilter() {
     return levels.stream().map(Level::text).collect(Collectors.joining("/"));
   }
 
-  /// MQTT filters that match exactly the same topics. No two of them overlap.
+  /// Returns MQTT filters that together match exactly the same topics as this filter. No two of
+  /// them overlap.
   public List<String> topicFilters() {
     String all = topicFilter();
     return endings.isEmpty()
@@ -195,7 +199,7 @@ public final class NamedFilter {
         : endings.stream().map(ending -> all.substring(0, all.length() - 1) + ending).toList();
   }
 
-  /// The position of a named level, from 0; -1: no level has this name.
+  /// Returns the zero-based position of a named level, or -1 if no level has this name.
   public int position(String name) {
     for (int i = 0; i < levels.size(); i++) {
       if (name.equals(levels.get(i).name)) {
@@ -205,7 +209,8 @@ public final class NamedFilter {
     return -1;
   }
 
-  /// The named levels of a topic. It lacks some if it was recorded before the filter changed.
+  /// Returns the values of the named levels in a topic. Some may be missing if the message was
+  /// recorded before the filter changed.
   public Map<String, String> levelsOf(String topic) {
     String[] parts = topic.split("/", levels.size() + (levels.getLast().text.equals("#") ? 0 : 1));
     Map<String, String> named = new HashMap<>();
@@ -218,7 +223,7 @@ public final class NamedFilter {
     return named;
   }
 
-  /// The tags that topics give.
+  /// Returns the names of the tags that this filter derives from topics.
   public List<String> tags() {
     return Stream.concat(
             levels.stream().flatMap(level -> Stream.ofNullable(level.name)), Stream.of(TOPIC))
@@ -231,7 +236,8 @@ public final class NamedFilter {
     return match(topic) != null;
   }
 
-  /// A topic that does not match was recorded before the filter changed. It gets the tag `topic`.
+  /// Extracts the tags and the field name from a topic. A topic that does not match was recorded
+  /// before the filter changed, and is stored in the `topic` tag.
   public Match read(String topic) {
     Match match = match(topic);
     if (match != null && !tagsTopic) {

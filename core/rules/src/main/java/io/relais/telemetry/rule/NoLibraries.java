@@ -2,7 +2,7 @@ package io.relais.telemetry.rule;
 
 import org.jspecify.annotations.Nullable;
 
-/// Stands in for the [Libraries] on a node that has no plugin for them.
+/// A placeholder for the [Libraries] on a node that has no plugin for them.
 public record NoLibraries() implements Libraries {
   public static final String MISSING = "needs io.relais:relais-payloads on the class path";
 

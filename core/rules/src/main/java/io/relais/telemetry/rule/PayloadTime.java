@@ -21,7 +21,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the time that a device has written into a payload.
+/// Parses the time that a device has written into a payload.
 public final class PayloadTime {
   private static final long YEAR_2000_SECONDS = 946_684_800;
   private static final long AHEAD_SECONDS_MAX = 86_400;
@@ -31,10 +31,10 @@ public final class PayloadTime {
   private final ZoneId zone;
   private final @Nullable DateTimeFormatter format;
 
-  /// @param unit of a number; null: its size tells
-  /// @param zone of a text without an offset; null: UTC
-  /// @param pattern of `DateTimeFormatter`; null: the usual spellings
-  /// @throws IllegalArgumentException if the pattern is wrong
+  /// @param unit the unit of a numeric time, or null to infer it from the magnitude
+  /// @param zone the time zone of a string without an offset, or null for UTC
+  /// @param pattern a `DateTimeFormatter` pattern, or null to accept the common formats
+  /// @throws IllegalArgumentException if the pattern is invalid
   public PayloadTime(@Nullable TimeUnit unit, @Nullable ZoneId zone, @Nullable String pattern) {
     this.unit = unit;
     this.zone = zone == null ? ZoneOffset.UTC : zone;
@@ -59,7 +59,8 @@ public final class PayloadTime {
     }
   }
 
-  /// @throws IllegalArgumentException with the end of a sentence
+  /// @throws IllegalArgumentException if the zone is invalid. The message completes a sentence that
+  ///   begins with the name of the setting
   public static ZoneId zone(String name) {
     try {
       return ZoneId.of(name);
@@ -73,18 +74,19 @@ public final class PayloadTime {
     return nanos(text, arrivalNanos, arrivalNanos);
   }
 
-  /// @param nearNanos chooses in the hour that comes twice when summer time ends
+  /// @param nearNanos resolves the ambiguous hour at the end of daylight saving time: the instant
+  ///   that is closer to this time is chosen
   public long nanos(String text, long arrivalNanos, long nearNanos) throws Unreadable {
     if (text.length() > LENGTH_MAX) {
       throw invalid(text);
     }
-    // As milliseconds, 20260301120000 would be in the year 2612.
+    // Treat a number like 20260301120000 as a date. As milliseconds, it would be in the year 2612.
     boolean isDate = unit == null && text.length() == 14 && text.matches("20\\d+");
     if (format == null && !isDate && Texts.isNumber(text)) {
       double number = Texts.number(text);
       long unitNanos = (unit == null ? guessUnit(number) : unit).toNanos(1);
       checkClock(text, number * (double) unitNanos / 1e9, arrivalNanos);
-      // A double cannot hold nanoseconds since 1970.
+      // A double is not precise enough for nanoseconds since 1970.
       return new BigDecimal(text).multiply(BigDecimal.valueOf(unitNanos)).longValue();
     }
     Instant time;

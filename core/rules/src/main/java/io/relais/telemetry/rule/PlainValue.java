@@ -4,9 +4,9 @@ import java.math.BigDecimal;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// A value without quotes, which may be a number, a boolean or a text.
+/// An unquoted value, which may be a number, a boolean or a string.
 public record PlainValue(String text) {
-  /// A double holds every integer up to this.
+  /// A double represents every integer up to this value exactly.
   public static final long EXACT_MAX = 1L << 53;
 
   public @Nullable Object value() {
@@ -24,7 +24,7 @@ public record PlainValue(String text) {
     };
   }
 
-  /// As a part of a tree, in which texts like `007` and `1.10` keep their spelling.
+  /// Returns the value for use in a tree, where values like `007` and `1.10` keep their spelling.
   @Nullable Object inTree() {
     if (!Texts.isNumber(text)) {
       return value();

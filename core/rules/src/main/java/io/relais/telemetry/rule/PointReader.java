@@ -20,9 +20,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Turns messages into points, as a rule says. The same message always gives the same points.
+/// Converts messages into points according to a rule. The same message always yields the same
+/// points.
 ///
-/// Owner: one thread at a time. Limits: those of [Points].
+/// Owner: one thread at a time. Limits: the limits of [Points] apply.
 public final class PointReader {
   private static final Map<String, ?> NO_INPUT = Map.of();
 
@@ -38,7 +39,7 @@ public final class PointReader {
   private final Map<Rule.Mapping, Template> templates = new LinkedHashMap<>();
   private final boolean hasOnlyTemplates;
 
-  /// For a rule that needs no [Libraries].
+  /// Creates a reader for a rule that needs no [Libraries].
   public PointReader(Rule rule) {
     this(rule, new NoLibraries());
   }
@@ -53,7 +54,8 @@ public final class PointReader {
     }
     hasOnlyTemplates =
         !templates.isEmpty() && templates.size() == rule.fields().size() && !rule.otherFields();
-    // Templates read the text themselves, whatever it looks like.
+    // Templates parse the payload text themselves, whatever its format, so a rule with only
+    // templates needs no tree.
     boolean needsTree =
         !hasOnlyTemplates
             || !rule.layout().equals(Layout.of(Format.AUTO, null, null))
@@ -77,7 +79,8 @@ public final class PointReader {
                     computedField.name(), libraries.expression(computedField.expression())));
   }
 
-  /// @return no points if the payload is empty, or has no value that the rule keeps
+  /// @return the points, or an empty list if the payload is empty or has no value that the rule
+  ///   keeps
   public List<Point> read(String topic, byte[] payload, long arrivalNanos) throws Unreadable {
     var arrival = new Arrival(Message.of(topic, payload, 0, false), arrivalNanos, unused -> "");
     Decoded decoded = admit(arrival);
@@ -89,9 +92,9 @@ public final class PointReader {
     return schema != null || condition != null;
   }
 
-  /// Decodes and checks a message.
+  /// Decodes a message, and checks it against the rule's schema and condition.
   ///
-  /// @return null if it does not meet the condition
+  /// @return the decoded payload, or null if the message does not meet the condition
   public @Nullable Decoded admit(Arrival arrival) throws Unreadable {
     Decoded payload = decoder.decode(arrival);
     if (schema != null
@@ -103,7 +106,7 @@ public final class PointReader {
         : null;
   }
 
-  /// As JSONata casts a value.
+  /// Converts a value to a boolean, as JSONata does.
   private static boolean isTrue(@Nullable Object result) {
     return switch (result) {
       case Boolean flag -> flag;
@@ -114,7 +117,8 @@ public final class PointReader {
     };
   }
 
-  /// A single value has the name `value` in an expression, as it has in a point.
+  /// Evaluates an expression on a payload. A payload that is a single value has the name `value` in
+  /// the expression, as it has in a point.
   public @Nullable Object evaluate(
       Libraries.Expression expression, Arrival arrival, @Nullable Object tree) throws Unreadable {
     return expression.evaluate(
@@ -129,12 +133,13 @@ public final class PointReader {
         arrival.millis());
   }
 
-  /// @param asSent whether values stay as they are, unless the rule converts them
+  /// @param asSent whether to keep values as they were sent, unless the rule explicitly converts
+  ///   them
   public Points read(Arrival arrival, Decoded payload, boolean asSent) throws Unreadable {
     return new Pass(arrival, payload, asSent).read();
   }
 
-  /// The reading of one message.
+  /// The conversion of one message into points.
   private final class Pass {
     private final Arrival arrival;
     private final Decoded payload;
@@ -148,7 +153,8 @@ public final class PointReader {
       this.arrival = arrival;
       this.payload = payload;
       this.asSent = asSent;
-      // A birth has the first values of the series that its data continues.
+      // A Sparkplug birth message contains the first values of the series that its data messages
+      // continue, so use the data topic.
       String data =
           payload.format() == Format.SPARKPLUG && Sparkplug.isBirth(arrival.topic())
               ? Sparkplug.topicOf("DATA", arrival.topic())
@@ -193,7 +199,8 @@ public final class PointReader {
       return points.finish();
     }
 
-    /// Templates read the whole message, so their values join its last point.
+    /// Renders the templates. They read the whole message, so their values are added to its last
+    /// point.
     private void render() throws Unreadable {
       var input = TemplateInput.of(arrival.message().payload(), arrival.millis());
       Map<String, Object> values =
@@ -235,8 +242,9 @@ public final class PointReader {
       }
     }
 
-    /// What belongs to the whole message goes to its newest point, so that it counts once. It is a
-    /// point of its own if there is none, or if that has other numbers under the same names.
+    /// Adds the values that belong to the whole message to its newest point, so that they are
+    /// stored only once. The values get a separate point if there is no other point, or if the
+    /// newest point has different numbers under the same names.
     private void completeNewest(boolean areNamed) throws Unreadable {
       Points.Row newest =
           points.rows().stream().max(Comparator.comparingLong(Points.Row::timeNanos)).orElse(null);
@@ -260,8 +268,9 @@ public final class PointReader {
       }
     }
 
-    /// The numbers of a gateway do not belong to one of its devices. Rules with `readings` have
-    /// always stored them there, and must continue their series.
+    /// Whether the values around the readings belong to another series than `row`. A gateway's own
+    /// numbers do not belong to one of its devices. Rules that use `readings` are exempt: they have
+    /// always stored these numbers with a device, and must continue their series.
     private boolean isOtherSeries(Map<String, Object> around, Reading whole, Points.Row row) {
       return rule.layout().readingPath() != null
           && around.values().stream().anyMatch(Number.class::isInstance)
@@ -288,7 +297,8 @@ public final class PointReader {
               points.put(values, field.name(), converted(field, value, payload.isTyped())));
     }
 
-    /// After an expression has reached a limit, later readings get no computed fields.
+    /// Adds the computed fields. Once an expression has reached a limit, later readings get no
+    /// computed fields.
     private void compute(@Nullable Object tree, Map<String, Object> values) throws Unreadable {
       if (!computes || tree == null) {
         return;
@@ -327,7 +337,7 @@ public final class PointReader {
                   .formatted(field.name()));
         }
         Object result = Values.convert(value, field, isTyped, fields.hasThreshold(field.name()));
-        // Subscribers should get 0.3, not 0.30000000000000004.
+        // Round, so that subscribers get 0.3 instead of 0.30000000000000004.
         return asSent && result instanceof Double number && Double.isFinite(number)
             ? (Object) new BigDecimal(number, new MathContext(15)).doubleValue()
             : result;
@@ -337,7 +347,8 @@ public final class PointReader {
       }
     }
 
-    /// @return null if the reading is left out
+    /// @return the time of the reading, or null if the reading is left out because its time is
+    ///   missing or invalid
     private @Nullable Long nanos(Reading reading) {
       try {
         if (reading.time() == null && rule.timeField() != null) {
@@ -354,7 +365,8 @@ public final class PointReader {
       }
     }
 
-    /// The topic wins, so a device cannot write into the series of another one.
+    /// Merges the tags of the topic and of the reading. The topic's tags take precedence, so a
+    /// device cannot write into the series of another device.
     private SortedMap<String, String> tags(Reading reading) {
       if (reading.tags().isEmpty()) {
         return topic.tags();

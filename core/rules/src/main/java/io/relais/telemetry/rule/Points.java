@@ -15,17 +15,17 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the thread that reads the message.
 ///
-/// Limits: the constants below. Tags and names repeat in each point, so without the limits for the
-/// whole message, a small payload could become a huge batch.
+/// Limits: the constants below. Tags and field names are repeated in each point, so without limits
+/// for the whole message, a small payload could become a huge batch.
 public final class Points {
   public static final int TAGS_MAX = 16;
   private static final int TAG_CHARACTERS_MAX = 1_024;
   private static final int POINTS_MAX = 5_000;
   private static final int CHARACTERS_MAX = 2_000_000;
 
-  /// A point whose values are those of [Trees].
+  /// A point whose values have the types that [Trees] describes.
   public record Row(long timeNanos, SortedMap<String, String> tags, Map<String, Object> values) {
-    /// Only for values that [Values] has converted.
+    /// Converts the row to a point. All values must have been converted by [Values].
     Point point() {
       var fields = new Field[values.size()];
       int at = 0;
@@ -43,7 +43,8 @@ public final class Points {
 
   private final List<Row> rows = new ArrayList<>(1);
 
-  /// By time and tags. The key is a string, because a hash map sorts strings that collide.
+  /// The rows that can be merged, by time and tags. The key is a string because `HashMap` can sort
+  /// colliding strings, which keeps lookups fast.
   private final Map<String, Row> merged = new HashMap<>();
 
   private int characters;
@@ -61,12 +62,13 @@ public final class Points {
     return points;
   }
 
-  /// Why a value or a reading is left out; null: none is.
+  /// Why a value or a reading was left out, or null if nothing was.
   public @Nullable Unreadable problem() {
     return problem;
   }
 
-  /// The same for what is no failure of the message, even if nothing is left of it.
+  /// Like [#problem], but for a cause that does not count as a failure of the message, even if no
+  /// point is left.
   public @Nullable Unreadable notice() {
     return notice;
   }
@@ -92,7 +94,7 @@ public final class Points {
     }
   }
 
-  /// @param merges whether it joins an earlier one with the same time and tags
+  /// @param merges whether to merge the row into an earlier row with the same time and tags
   public void add(Row row, boolean merges) throws Unreadable {
     limit(row.tags.size(), TAGS_MAX, "A point has more than %,d tags.");
     int length = 0;

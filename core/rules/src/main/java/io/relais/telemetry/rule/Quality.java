@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Gateways for PLCs send 0 or an old value when they cannot read one, and say so beside it. Words
-/// have one meaning. Codes do not: 0 is bad in OPC DA and good in OPC UA. So a rule lists them in
-/// `ignore`, like `q=0`. Immutable.
+/// Detects values of bad quality. When a PLC gateway cannot read a value, it sends 0 or a stale
+/// value, with a quality indicator next to it. Words like `bad` are unambiguous, but numeric codes
+/// are not: 0 is bad in OPC DA and good in OPC UA. So a rule lists its bad codes in `ignore`, for
+/// example `q=0`. Immutable.
 public final class Quality {
-  /// The keys that say how good the value beside them is.
+  /// The keys that indicate the quality of the value next to them.
   private static final List<String> KEYS =
       List.of(
           "q",
@@ -21,7 +22,7 @@ public final class Quality {
           "statusCode",
           "StatusCode");
 
-  /// From here on, a status of OPC UA is bad.
+  /// OPC UA status codes at or above this value are bad.
   private static final long BAD_STATUS = 1L << 31;
 
   private final List<Map.Entry<String, String>> badCodes;
@@ -39,7 +40,7 @@ public final class Quality {
     return key.equals("v") || key.equals("val") || key.equalsIgnoreCase("value");
   }
 
-  /// Whether the rule ignores an object for its code.
+  /// Whether the rule ignores an object because of its quality code.
   boolean isIgnored(@Nullable Object reading) {
     for (Map.Entry<String, String> code : badCodes) {
       if (code.getValue().equals(Trees.textAt(reading, code.getKey()))) {

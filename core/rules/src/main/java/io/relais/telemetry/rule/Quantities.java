@@ -10,12 +10,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads numbers as devices and people write them.
+/// Parses numbers in the forms in which devices and people write them.
 public final class Quantities {
   private static final int LENGTH_MAX = 64;
   private static final int NO_VALUE_LENGTH_MAX = 11;
 
-  /// In lower case.
+  /// The common words for "no value", in lower case.
   public static final Set<String> NO_VALUE =
       Set.of(
           "unavailable unknown none null nil undefined n/a #n/a nan -nan inf +inf -inf infinity -infinity ovf - -- --- --.-"
@@ -33,32 +33,36 @@ public final class Quantities {
 
   private Quantities() {}
 
-  /// Whether a text is one of the usual words for "no value".
+  /// Whether a string is one of the common words for "no value".
   public static boolean isNoValue(String text) {
     String word = text.strip();
     return word.length() <= NO_VALUE_LENGTH_MAX && NO_VALUE.contains(word.toLowerCase(Locale.ROOT));
   }
 
-  /// Reads a text that must be a number, like `9,5`, `1 234.5 kWh`, `00750` or `0x1F`.
+  /// Parses a string that is expected to be a number, like `9,5`, `1 234.5 kWh`, `00750` or `0x1F`.
   ///
-  /// @return null if it is none
+  /// @return null if the string is not a number
   public static @Nullable BigDecimal parse(String text) {
     return text.length() <= LENGTH_MAX && HEXADECIMAL.matcher(text).matches()
         ? new BigDecimal(new BigInteger(text.substring(2), 16))
         : read(text, true);
   }
 
-  /// The same for a text that may be something else. So `0Y` is a code, not 0 with a unit.
+  /// Like [#parse], but for a string that may be something other than a number. Only common units
+  /// are accepted, so `0Y` is a code, not 0 with a unit.
   public static @Nullable BigDecimal guess(String text) {
     return read(text, false);
   }
 
   /// A number as it is written.
   ///
-  /// @param digits with their marks, but without sign and exponent
+  /// @param digits the digits with their decimal and grouping separators, but without sign and
+  ///   exponent
   public record Written(String digits, String unit) {}
 
-  /// @return null if the text is no number with a unit, which can be any
+  /// Splits a string into a number and its unit. Any unit is accepted.
+  ///
+  /// @return null if the string does not have this form
   public static @Nullable Written written(String text) {
     Matcher parts = QUANTITY.matcher(text.strip().replace('−', '-'));
     return text.length() <= LENGTH_MAX && parts.matches()
@@ -75,7 +79,8 @@ public final class Quantities {
       return null;
     }
     String digits = parts.group(2);
-    // The last point or comma is the decimal one, unless it comes twice.
+    // The last period or comma is the decimal separator, unless that character occurs more than
+    // once.
     int mark = Math.max(digits.lastIndexOf('.'), digits.lastIndexOf(','));
     boolean hasFraction = mark >= 0 && digits.indexOf(digits.charAt(mark)) == mark;
     String whole = hasFraction ? digits.substring(0, mark) : digits;

@@ -3,10 +3,10 @@ package io.relais.telemetry.rule;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The part of a payload that gives one point, or some fields of one.
+/// The part of a payload that yields one point, or some fields of a point.
 ///
-/// @param time as it is written; null: it has none
-/// @param name comes before the names of its values; it can be empty
+/// @param time the time as it is written in the payload, or null if the reading has none
+/// @param name the prefix for the names of the reading's values; may be empty
 /// @param values a tree, or a [PlainValue]
 public record Reading(
     @Nullable String time, Map<String, String> tags, String name, @Nullable Object values) {}

@@ -14,20 +14,20 @@ import org.jspecify.annotations.Nullable;
 /// each element of an array. A `{name}` stands for each member of an object, whose key becomes the
 /// field `name`. Immutable.
 public record ReadingPath(List<Step> steps) {
-  /// A path with this prefix names a value one step further out.
+  /// The prefix of a path that refers to a value in the enclosing element, one step further out.
   public static final String PARENT = "parent.";
 
-  /// The key field that takes only keys that can be times.
+  /// The name of the key field that accepts only keys that could be times.
   private static final String TIME = "time";
 
   private static final Pattern WITH_YEAR = Pattern.compile("\\d{4}");
   private static final Pattern WILDCARD = Pattern.compile("\\*|\\[\\*]|\\{([A-Za-z][\\w-]{0,63})}");
 
-  /// Leads to each element or member of one container.
+  /// A step of the path, which leads to each element or member of one container.
   ///
-  /// @param path of the container, from the previous step; empty: the previous step is the
-  ///   container
-  /// @param keyField the field that gets the key or position; null: the step is `*`
+  /// @param path the path of the container, relative to the previous step; empty if the previous
+  ///   step leads to the container itself
+  /// @param keyField the field that receives the key or position, or null if the step is `*`
   /// @param isRows whether the step is `[*]`, which leads to each row of an object whose arrays are
   ///   columns
   public record Step(String path, @Nullable String keyField, boolean isRows) {
@@ -48,11 +48,13 @@ public record ReadingPath(List<Step> steps) {
 
   /// One reading.
   ///
-  /// @param values its own values, and those of the elements around it. The innermost value of a
-  ///   name wins
-  /// @param levels the payload, and then what each step has led to; null: the step found nothing
+  /// @param values the reading's own values, and the values of the enclosing elements. If a name
+  ///   occurs at several levels, the innermost value wins
+  /// @param levels the payload, followed by the element to which each step has led, or null for a
+  ///   step that found nothing
   public record Element(@Nullable Object values, List<@Nullable Object> levels) {
-    /// The value at a path like `parent.id`; null: there is none, or the path has no such prefix.
+    /// Returns the value at a path like `parent.id`, or null if there is no value or the path does
+    /// not start with [ReadingPath#PARENT].
     public @Nullable String textInParent(String path) {
       int level = levels.size() - 1;
       int start = 0;
@@ -68,7 +70,7 @@ public record ReadingPath(List<Step> steps) {
     steps = List.copyOf(steps);
   }
 
-  /// @return null if the rule names no path
+  /// @return null if the rule specifies no path
   static @Nullable ReadingPath of(Layout layout) {
     if (layout.readingPath() != null) {
       return parse(layout.readingPath());
@@ -76,9 +78,10 @@ public record ReadingPath(List<Step> steps) {
     return layout.readings() == null ? null : ofArrays(layout.readings());
   }
 
-  /// Reads the `reading-path` setting.
+  /// Parses the `reading-path` setting.
   ///
-  /// @throws IllegalArgumentException with the end of a sentence
+  /// @throws IllegalArgumentException if the path is invalid. The message completes a sentence that
+  ///   begins with the name of the setting
   public static ReadingPath parse(String text) {
     List<Step> steps = new ArrayList<>();
     String path = "";
@@ -103,7 +106,7 @@ public record ReadingPath(List<Step> steps) {
     return new ReadingPath(steps);
   }
 
-  /// Reads the `readings` setting, which leads only through arrays and has no final `*`.
+  /// Parses the `readings` setting, which leads only through arrays and has no final `*`.
   private static ReadingPath ofArrays(String text) {
     List<Step> steps = new ArrayList<>();
     for (String path : text.split("(?<![^.])\\*\\.", -1)) {
@@ -112,14 +115,16 @@ public record ReadingPath(List<Step> steps) {
     return new ReadingPath(steps);
   }
 
-  /// What the first step leads through; null: the payload has nothing there.
+  /// Returns the container that the first step iterates over, or null if the payload has nothing at
+  /// that path.
   public @Nullable Object outermost(@Nullable Object tree) {
     return container(tree, steps.getFirst());
   }
 
-  /// The readings of a payload. An element in which a later step finds nothing is itself a reading.
+  /// Returns the readings of a payload. An element in which a later step finds nothing is itself a
+  /// reading.
   ///
-  /// @throws Unreadable if that makes too many values
+  /// @throws Unreadable if the readings have too many values in total
   public List<Element> elements(@Nullable Object tree) throws Unreadable {
     List<Element> found = new ArrayList<>();
     collect(Collections.singletonList(tree), Map.of(), new Trees.Budget(), found);
@@ -176,8 +181,9 @@ public record ReadingPath(List<Step> steps) {
     return joined;
   }
 
-  /// What a step leads to, by key or position. Single values beside the objects or arrays of an
-  /// object are not readings, and neither is anything but an array of readings before a `*`.
+  /// Returns the children to which a step leads, by key or position. In an object that contains
+  /// objects or arrays, the single values are not readings. If the next step is `*`, only members
+  /// that are arrays of readings are returned.
   private Map<?, ?> children(@Nullable Object tree, int index) {
     Object container = container(tree, steps.get(index));
     if (container instanceof List) {
@@ -232,7 +238,8 @@ public record ReadingPath(List<Step> steps) {
     return Trees.isContainer(container) ? replaced(tree, step.path(), rest) : tree;
   }
 
-  /// A copy of a tree with another value at a path. It follows the path as [Trees#at] does.
+  /// Returns a copy of a tree in which the value at a path is replaced. The path is resolved as in
+  /// [Trees#at].
   private static Object replaced(@Nullable Object tree, String path, Object value) {
     if (path.isEmpty()) {
       return value;

@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the readings of a payload, with their times, tags and names, as a rule says. Immutable.
+/// Finds the readings of a payload, with their times, tags and names, according to a rule.
+/// Immutable.
 final class Readings {
   private final Rule rule;
   private final Layout layout;
@@ -24,7 +25,9 @@ final class Readings {
     path = ReadingPath.of(layout);
   }
 
-  /// @param points hears of readings that are left out
+  /// Returns the readings of a payload.
+  ///
+  /// @param points is notified of readings that are left out
   List<Reading> of(Decoded payload, Points points) throws Unreadable {
     List<Reading> formatReadings = payload.readings();
     if (formatReadings != null && rule.timeField() == null && layout.tags().isEmpty()) {
@@ -64,7 +67,8 @@ final class Readings {
     return readings;
   }
 
-  /// Whether the readings are inside the payload, which can have other values too.
+  /// Whether the readings are nested inside the payload, which may then have other values around
+  /// them.
   boolean areInside(Decoded payload) {
     if (payload.readings() != null || path == null) {
       return false;
@@ -79,7 +83,8 @@ final class Readings {
     return path == null ? null : path.surroundings(payload.tree());
   }
 
-  /// The time and tags of the values around the readings.
+  /// Returns the whole payload as one reading. It provides the time and tags for the values around
+  /// the readings.
   Reading ofWhole(Decoded payload) {
     Object tree = payload.tree();
     List<@Nullable Object> levels = new ArrayList<>();
@@ -122,7 +127,8 @@ final class Readings {
     return new Element(values, List.of());
   }
 
-  /// What an element does not say itself, the whole payload may say.
+  /// Adds the time and the tags to a reading. If the element lacks one of them, it is looked up in
+  /// the whole payload.
   private Reading completed(Reading reading, Element element, @Nullable Object whole) {
     Map<String, String> tags =
         layout.tags().isEmpty() ? reading.tags() : new HashMap<>(reading.tags());

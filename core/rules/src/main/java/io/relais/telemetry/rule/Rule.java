@@ -6,20 +6,20 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Says which messages become points, and where these go.
+/// A data rule, which defines which messages become points and where the points are sent.
 ///
-/// @param name also the name of the measurement
-/// @param filter with named levels, like `plant/{site}/{machine}`. Empty for a
+/// @param name the name of the rule, which is also the name of the measurement
+/// @param filter a topic filter with named levels, like `plant/{site}/{machine}`. Empty for a
 ///   [database][#isDatabase]
-/// @param to names of sinks, or [#HISTORY]
-/// @param retention how long the history keeps the points; null: its default
-/// @param fields empty: all fields are kept as they are
+/// @param to the destinations: names of sinks, or [#HISTORY]
+/// @param retention how long the history keeps the points, or null for the history's default
+/// @param fields the fields to keep. If the list is empty, all fields are kept unchanged
 /// @param otherFields whether fields that are not listed are kept too
-/// @param timeField the field with the time of a point; null: the time is the arrival
-/// @param timeUnit of a time that is a number; null: its size tells
-/// @param summaryRetention how long the history keeps summaries; null: as long as the points
-/// @param schema a JSON Schema that each payload must fit
-/// @param condition an expression; the rule passes over messages for which it is not true
+/// @param timeField the field that contains the time of a point, or null to use the arrival time
+/// @param timeUnit the unit of a numeric time, or null to infer it from the magnitude
+/// @param summaryRetention how long the history keeps summaries, or null for as long as the points
+/// @param schema a JSON Schema that each payload must match
+/// @param condition an expression. The rule skips messages for which it is not true
 public record Rule(
     String name,
     String filter,
@@ -41,19 +41,20 @@ public record Rule(
   /// In a [database][#isDatabase], the tag that holds the InfluxDB measurement of a point.
   public static final String MEASUREMENT_TAG = "_measurement";
 
-  /// The name under which InfluxDB clients see the rules that are not databases.
+  /// The name of the database in which InfluxDB clients see all rules that are not databases
+  /// themselves.
   public static final String DEFAULT_DATABASE = "relais";
 
-  /// Fields in a point.
+  /// The maximum number of fields in a point.
   public static final int FIELDS_MAX = 200;
 
-  /// Characters in the name of a field or tag.
+  /// The maximum number of characters in the name of a field or tag.
   public static final int NAME_MAX = 200;
 
   /// Stores the field `from` under `name`. A number becomes `number * scale + offset`.
   ///
-  /// @param map the numbers that texts stand for
-  /// @param template gives the value. Then `from` is a topic filter
+  /// @param map maps strings to the numbers that they stand for
+  /// @param template a template that computes the value. If it is set, `from` is a topic filter
   public record Mapping(
       String from,
       String name,
@@ -88,7 +89,7 @@ public record Rule(
     }
   }
 
-  /// What the values of a field become.
+  /// The type to which the values of a field are converted.
   public enum Type {
     AUTO,
     NUMBER,
@@ -99,7 +100,8 @@ public record Rule(
   /// A field whose value is the result of an expression.
   public record Computed(String name, String expression) {}
 
-  /// See the keys of `republish` in the configuration. Null means as in the original message.
+  /// The `republish` settings of a rule; see the configuration reference. A null value means the
+  /// same as in the original message.
   public record Republish(
       String topic,
       boolean split,
@@ -112,12 +114,14 @@ public record Rule(
       @Nullable Integer qos,
       @Nullable Boolean retain) {}
 
-  /// When a series raises an alarm. It has either thresholds or a time of silence.
+  /// The condition under which a series raises an alarm. It has either thresholds or a silence
+  /// period.
   ///
-  /// @param field null: any field, which only silence allows
-  /// @param tags only series that have these
+  /// @param field the field to watch, or null for any field, which is allowed only with a silence
+  ///   period
+  /// @param tags restricts the alarm to series that have these tags
   /// @param duration how long the value must be beyond a threshold
-  /// @param hysteresis how far it must return from there before the alarm ends
+  /// @param hysteresis how far the value must move back from the threshold before the alarm clears
   public record Condition(
       String name,
       @Nullable String field,
@@ -152,7 +156,7 @@ public record Rule(
     }
   }
 
-  /// A rule that detects the format, and has no expressions.
+  /// Creates a rule that detects the payload format, and has no expressions.
   public Rule(
       String name,
       String filter,
@@ -181,7 +185,7 @@ public record Rule(
         null);
   }
 
-  /// A rule that keeps all fields.
+  /// Creates a rule that keeps all fields.
   public static Rule of(String name, String filter, String... to) {
     return new Rule(name, filter, List.of(to), null, List.of(), false, null, null, List.of());
   }
@@ -192,7 +196,7 @@ public record Rule(
     return filter.isEmpty();
   }
 
-  /// The MQTT filter, with `+` for each named level.
+  /// Returns the MQTT filter, with `+` for each named level.
   public String topicFilter() {
     return new NamedFilter(filter).topicFilter();
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Resolves the records of a SenML pack (RFC 8428). A base name becomes the tag `bn`.
 final class SenMl {
-  /// A smaller time counts from now.
+  /// Times below this value are relative to the arrival time.
   private static final double ABSOLUTE_SECONDS = 1 << 28;
 
   private static final Map<String, String> CBOR_LABELS =

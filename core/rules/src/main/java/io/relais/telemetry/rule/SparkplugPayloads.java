@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads Sparkplug B with the births of its devices.
+/// Decodes Sparkplug B payloads, using the birth messages of their devices.
 final class SparkplugPayloads {
   private SparkplugPayloads() {}
 

@@ -6,10 +6,11 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What templates get of one message. Data rules and the pages of devices both use it, so they
-/// agree. Immutable.
+/// The input that templates get for one message. Data rules and device pages both use this class,
+/// so that they show the same values. Immutable.
 public record TemplateInput(Map<String, ?> variables, long millis) {
-  /// As in Home Assistant, the payload is `value`, and also `value_json` if it is JSON.
+  /// Creates the input for a payload. As in Home Assistant, the payload is available as `value`,
+  /// and also as `value_json` if it is JSON.
   public static TemplateInput of(byte[] bytes, long millis) throws Unreadable {
     String payload = TextPayload.text(bytes);
     Map<String, @Nullable Object> variables = new HashMap<>();
@@ -18,13 +19,13 @@ public record TemplateInput(Map<String, ?> variables, long millis) {
       try {
         variables.put("value_json", JsonPayload.read(payload, false));
       } catch (Unreadable e) {
-        return new TemplateInput(variables, millis); // it is plain text
+        return new TemplateInput(variables, millis); // the payload is plain text
       }
     }
     return new TemplateInput(variables, millis);
   }
 
-  /// @return empty: the message does not have what the template looks for
+  /// @return the output, or an empty string if the message lacks a value that the template uses
   public String render(Template template) throws Unreadable {
     try {
       return renderAll(template);
@@ -36,7 +37,9 @@ public record TemplateInput(Map<String, ?> variables, long millis) {
     }
   }
 
-  /// @throws TemplateException also if a value is missing
+  /// Like [#render], but a missing value is an error too.
+  ///
+  /// @throws TemplateException if rendering fails, or a value is missing
   public String renderAll(Template template) {
     return template.render(variables, millis, TemplateInput::json);
   }

@@ -13,7 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the texts that small programs print: one value, pairs, or a row of values.
+/// Parses the text payloads that simple programs print: a single value, name-value pairs, or a row
+/// of values.
 final class TextPayload {
   private static final String BYTE_ORDER_MARK = Character.toString(0xFEFF);
   private static final Pattern COLLECTD = Pattern.compile("\\d{10}\\.\\d{3}(?::[^:]{1,40}){1,20}");
@@ -22,13 +23,15 @@ final class TextPayload {
 
   private TextPayload() {}
 
-  /// Without spaces around it, and without the NULs that end a buffer in C.
+  /// Decodes a payload as text, without surrounding whitespace and without the trailing NUL bytes
+  /// of a C buffer.
   static String text(byte[] payload) throws Unreadable {
     int end = payload.length;
     while (end > 1 && payload[end - 1] == 0) {
       end--;
     }
-    // 41 00 00 00 is rather the number 65 than an A.
+    // Keep the NULs after a single non-digit byte: 41 00 00 00 is more likely the binary number 65
+    // than the letter A.
     if (end == 1 && !Character.isDigit(payload[0])) {
       end = payload.length;
     }
@@ -58,7 +61,10 @@ final class TextPayload {
             + ". For CBOR, MessagePack or Protobuf, set the format of the rule.");
   }
 
-  /// @param endsInNul as a payload of collectd does, which is like `TIME:VALUE`
+  /// Decodes a single value.
+  ///
+  /// @param endsInNul whether the payload ends with a NUL byte, like collectd's payloads of the
+  ///   form `TIME:VALUE`
   static Decoded plain(String text, boolean endsInNul) throws Unreadable {
     if (endsInNul && COLLECTD.matcher(text).matches()) {
       String[] parts = text.split(":", 2);
@@ -72,7 +78,8 @@ final class TextPayload {
         Format.AUTO, plain.value(), List.of(new Reading(null, Map.of(), "", plain)), null);
   }
 
-  /// Like `temp=21.5,hum=40` or `T: 21,5; H: 40`. A value ends where the next name begins.
+  /// Parses pairs like `temp=21.5,hum=40` or `T: 21,5; H: 40`. A value ends where the next name
+  /// begins.
   static Object pairs(String text) throws Unreadable {
     Matcher name = NAME.matcher(text);
     if (!name.lookingAt()) {
@@ -96,7 +103,7 @@ final class TextPayload {
     return pairs;
   }
 
-  /// An array of values, or for several lines an array of arrays.
+  /// Parses CSV into an array of values, or into an array of arrays if there are several lines.
   static Object csv(String text) throws Unreadable {
     String separator =
         text.contains(";") ? ";" : text.contains("\t") ? "\t" : text.contains(",") ? "," : " +";

@@ -2,23 +2,23 @@ package io.relais.telemetry.rule;
 
 import tools.jackson.core.io.NumberInput;
 
-/// Makes texts from devices safe to store, and finds the numbers among them.
+/// Sanitizes strings from devices so that they are safe to store, and recognizes numeric strings.
 public final class Texts {
   static final char REPLACEMENT = 0xFFFD;
 
   private static final int NUMBER_CHARACTERS_MAX = 400;
 
-  /// A double holds every integer with this many digits.
+  /// A double represents every integer with this many digits exactly.
   private static final int EXACT_DIGITS = 15;
 
   private Texts() {}
 
-  /// Replaces control characters and lone surrogates.
+  /// Sanitizes a name by replacing control characters and lone surrogates.
   public static String name(String text) {
     return clean(text, false);
   }
 
-  /// Replaces NUL and lone surrogates, which databases reject.
+  /// Sanitizes a value by replacing NUL and lone surrogates, which databases reject.
   static String value(String text) {
     return clean(text, true);
   }
@@ -52,7 +52,7 @@ public final class Texts {
         0, Character.isHighSurrogate(text.charAt(lengthMax - 1)) ? lengthMax - 1 : lengthMax);
   }
 
-  /// Whether the text is a decimal number, like `21`, `+021.5`, `.5` or `1e3`.
+  /// Whether the string is a decimal number, like `21`, `+021.5`, `.5` or `1e3`.
   public static boolean isNumber(String text) {
     if (text.length() > NUMBER_CHARACTERS_MAX) {
       return false;
@@ -74,7 +74,8 @@ public final class Texts {
     return digits > 0 && at == text.length();
   }
 
-  /// Whether a text in quotes is a number, and not an ID like `007`, `12E4` or `+4930123`.
+  /// Whether a quoted string should be read as a number, and not as an ID like `007`, `12E4` or
+  /// `+4930123`.
   public static boolean isQuantity(String text) {
     if (!isNumber(text)) {
       return false;

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Recognizes the usual ways to write a date with a time. `01/03/2026` is not among them, because
-/// it has two meanings.
+/// Recognizes the common formats for a date with a time. `01/03/2026` is not supported, because it
+/// is ambiguous.
 public final class TimeSpellings {
   private static final String CLOCK =
       "(?<hour>\\d\\d?):(?<minute>\\d\\d?)(?::(?<second>\\d\\d?)(?:[.,](?<fraction>\\d+))?)?(?: ?(?<half>[AP]M\\b))?";
@@ -37,23 +37,24 @@ public final class TimeSpellings {
           .map(regex -> Pattern.compile(regex + " ?(?<zone>.*)", Pattern.CASE_INSENSITIVE))
           .toList();
 
-  /// Go, Java and JavaScript write the name of the zone after it.
+  /// A UTC offset. Go, Java and JavaScript write the name of the time zone after the offset.
   private static final Pattern OFFSET =
       Pattern.compile("(?:UTC|GMT)?([-+]\\d\\d?(?::?\\d\\d){0,2}|Z)(?:[ \\[].*)?");
 
-  /// Only abbreviations that have one meaning.
+  /// The UTC offsets of time zone abbreviations, in hours. Only unambiguous abbreviations are
+  /// included.
   private static final Map<String, Integer> HOURS =
       Map.of("UTC", 0, "GMT", 0, "CET", 1, "CEST", 2, "EET", 2, "EEST", 3, "JST", 9);
 
   private static final List<String> MONTHS =
       List.of("JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC".split(" "));
 
-  /// @param zone null: the text has none
+  /// @param zone the time zone, or null if the string has none
   public record Written(LocalDateTime time, @Nullable ZoneId zone) {}
 
   private TimeSpellings() {}
 
-  /// @throws DateTimeException if it is no time
+  /// @throws DateTimeException if the string is not a time in a known format
   public static Written read(String text) {
     for (Pattern spelling : SPELLINGS) {
       Matcher parts = spelling.matcher(text);

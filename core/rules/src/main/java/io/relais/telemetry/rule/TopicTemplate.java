@@ -18,10 +18,11 @@ public final class TopicTemplate {
   private static final Pattern SEPARATOR = Pattern.compile("(?i)(?<!pm\\d)\\.|\\.(?!\\d)");
   private static final int LENGTH_MAX = 1_024;
 
-  /// Texts and names in turn.
+  /// The parts of the template, alternating between literal text and placeholder names.
   private final List<String> parts = new ArrayList<>();
 
-  /// @throws IllegalArgumentException with the end of a sentence
+  /// @throws IllegalArgumentException if the template is invalid. The message completes a sentence
+  ///   that begins with the name of the setting
   public TopicTemplate(String text) {
     String example = NAME.matcher(text).replaceAll("x");
     if (text.length() > LENGTH_MAX
@@ -44,7 +45,7 @@ public final class TopicTemplate {
     return IntStream.range(0, parts.size() / 2).mapToObj(i -> parts.get(2 * i + 1)).toList();
   }
 
-  /// For people: names that are not known stay in their braces.
+  /// Fills in the known names, for display. Unknown names stay in their braces.
   public String with(Map<String, String> known) {
     return IntStream.range(0, parts.size())
         .mapToObj(
@@ -55,7 +56,7 @@ public final class TopicTemplate {
         .collect(Collectors.joining());
   }
 
-  /// @param values gives null for a name that the message does not have
+  /// @param values looks up the value for a name, and returns null if the message has no such value
   public String fill(Function<String, @Nullable String> values) throws Unreadable {
     var topic = new StringBuilder(parts.getFirst());
     for (int i = 1; i < parts.size(); i += 2) {
@@ -75,12 +76,13 @@ public final class TopicTemplate {
     return topic.toString();
   }
 
-  /// A text from a publisher stays within its level.
+  /// Sanitizes a string from a publisher, so that it stays within one topic level.
   public static String level(String text) {
     return withoutWildcards(text).replace('/', '_');
   }
 
-  /// The levels of a field like `ENERGY.Power`. `PM2.5` is one name.
+  /// Converts a field name like `ENERGY.Power` to topic levels. A name like `PM2.5` stays a single
+  /// level.
   public static String levels(String field) {
     return SEPARATOR.matcher(withoutWildcards(field)).replaceAll("/");
   }

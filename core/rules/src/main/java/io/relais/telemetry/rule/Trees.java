@@ -11,16 +11,16 @@ import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.json.JsonFactory;
 
-/// Decoded payloads of any format are trees of maps with texts as keys, lists, texts, booleans,
-/// numbers and null. Nobody changes a tree.
+/// Utilities for decoded payloads. A decoded payload of any format is a tree of maps with string
+/// keys, lists, strings, booleans, numbers and null. A tree must not be modified.
 public final class Trees {
   public static final int DEPTH_MAX = 100;
   private static final int VALUES_MAX = 100_000;
   private static final JsonFactory JSON = new JsonFactory();
 
-  /// Counts the values of one payload.
+  /// Limits the number and nesting depth of the values in one payload.
   ///
-  /// Owner: the thread that reads it.
+  /// Owner: the thread that reads the payload.
   public static final class Budget {
     private int values;
 
@@ -40,7 +40,7 @@ public final class Trees {
     return value instanceof Map || value instanceof List;
   }
 
-  /// The members of an object, or the elements of an array by their positions.
+  /// Returns the members of an object, or the elements of an array keyed by their positions.
   public static Map<?, ?> members(@Nullable Object value) {
     if (value instanceof List<?> list) {
       Map<String, @Nullable Object> byPosition = new LinkedHashMap<>();
@@ -54,7 +54,9 @@ public final class Trees {
     return path.isEmpty() ? key : key.isEmpty() ? path : path + "." + key;
   }
 
-  /// @param path like `a.b.0`. A key can contain dots too
+  /// Returns the value at a path, or null if there is none.
+  ///
+  /// @param path a path like `a.b.0`. A key may itself contain dots
   public static @Nullable Object at(@Nullable Object tree, @Nullable String path) {
     if (path == null || !isContainer(tree)) {
       return null;
@@ -74,13 +76,14 @@ public final class Trees {
     return members(tree).get(key);
   }
 
-  /// A single value as a text; null: there is none at this path.
+  /// Returns the value at a path as a string, or null if there is no value, or if it is an object
+  /// or array.
   public static @Nullable String textAt(@Nullable Object tree, @Nullable String path) {
     Object value = at(tree, path);
     return value == null || isContainer(value) ? null : text(value);
   }
 
-  /// A text as it is, and everything else as JSON.
+  /// Returns a string unchanged, and formats any other value as JSON.
   public static String text(Object value) {
     return switch (value) {
       case Double number
@@ -92,7 +95,7 @@ public final class Trees {
     };
   }
 
-  /// Numbers that are not finite become null.
+  /// Formats a tree as JSON. Numbers that are not finite become null.
   public static String json(@Nullable Object tree) {
     var out = new StringWriter();
     try (JsonGenerator json = JSON.createGenerator(ObjectWriteContext.empty(), out)) {

@@ -2,8 +2,8 @@ package io.relais.telemetry.rule;
 
 import java.util.Locale;
 
-/// A message that a rule cannot turn into points. It has no stack trace, because a device can send
-/// thousands of them a second.
+/// Thrown if a rule cannot turn a message into points. The exception has no stack trace, because a
+/// device can send thousands of such messages per second.
 public final class Unreadable extends Exception {
   private static final long serialVersionUID = 1;
 
@@ -35,7 +35,7 @@ public final class Unreadable extends Exception {
     this.detail = Texts.name(Texts.cut(detail, 400));
   }
 
-  /// One of a few labels, like `invalid-json`.
+  /// The reason as a label, like `invalid-json`.
   public String reason() {
     return reason.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

@@ -6,15 +6,16 @@ import java.math.BigInteger;
 import java.math.RoundingMode;
 import org.jspecify.annotations.Nullable;
 
-/// Gives a single value of a payload the type that its rule wants.
+/// Converts a single value of a payload to the type that its rule specifies.
 public final class Values {
   public static final int TEXT_MAX = 1_024;
 
   private Values() {}
 
   /// @param isTyped see [Decoded#isTyped]
-  /// @param prefersNumber whether a text like `9,5 °C` is a number even without a type
-  /// @return a `Double`, a `Long` for the type integer, or a `String`; null: there is no value
+  /// @param prefersNumber whether a string like `9,5 °C` is read as a number even if the field has
+  ///   no explicit type
+  /// @return a `Double`, a `Long` for the integer type, a `String`, or null if there is no value
   public static @Nullable Object convert(
       Object value, Rule.Mapping field, boolean isTyped, boolean prefersNumber) throws Unreadable {
     if (field.type() == Rule.Type.TEXT) {

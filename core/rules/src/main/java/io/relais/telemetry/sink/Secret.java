@@ -4,7 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// [io.relais.spi.toolkit.Secret] under the name that released programs know.
+/// The equivalent of [io.relais.spi.toolkit.Secret] under its old name, for programs that were
+/// written for earlier releases.
 public record Secret(@Nullable String value, @Nullable Path file) {
   public String read() throws IOException {
     return new io.relais.spi.toolkit.Secret(value, file).read();

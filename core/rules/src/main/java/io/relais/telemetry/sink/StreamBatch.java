@@ -22,7 +22,7 @@ public record StreamBatch(
     boolean isOfDatabase)
     implements Batch {
 
-  /// A batch of a rule that is not a database.
+  /// Creates a batch for a rule that is not a database.
   public StreamBatch(
       String measurement,
       long stream,
@@ -44,7 +44,7 @@ public record StreamBatch(
         false);
   }
 
-  /// @param filter that of the rule
+  /// @param filter the filter of the rule
   public record Recorded(StreamBlock.Entry stored, NamedFilter filter, List<Point> points)
       implements Batch.Entry {
     @Override
@@ -74,7 +74,8 @@ public record StreamBatch(
         return null;
       }
       String[] levels = stored.message().topic().split("/", -1);
-      return position < levels.length ? levels[position] : ""; // recorded before the filter changed
+      // a level is missing if the message was recorded before the filter changed
+      return position < levels.length ? levels[position] : "";
     }
   }
 }

@@ -1,4 +1,4 @@
-/// What Relais hands to sinks.
+/// The objects that Relais passes to sinks.
 @NullMarked
 package io.relais.telemetry.sink;
 

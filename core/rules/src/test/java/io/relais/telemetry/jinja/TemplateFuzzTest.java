@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// An input is a template, and perhaps a payload after ` => `.
+/// Fuzzes templates. Each input is a template, optionally followed by ` => ` and a payload.
 class TemplateFuzzTest implements FuzzTarget {
   @Override
   public List<byte[]> seeds() throws IOException {

@@ -5,19 +5,20 @@ import java.time.Duration;
 
 /// What a sender should do next.
 public sealed interface Action {
-  /// Nothing is due before the next event.
+  /// There is nothing to do until the next event.
   Action IDLE = new Wait(Worker.UNTIL_WOKEN);
 
-  /// Ask again after this time, or after an event.
+  /// Call [DeliveryMachine#next] again after this time, or after an event.
   record Wait(Duration time) implements Action {}
 
-  /// Send the items of a range, or as many from its beginning as fit into one attempt.
+  /// Send the items of a range, or as many of its first items as fit into one attempt.
   record Send(long from, long below, Purpose purpose) implements Action {
     public Send limit(long items) {
       return new Send(from, from + Math.min(items, below - from), purpose);
     }
 
-    /// For items that the sender knows to be overtaken, from before this machine existed.
+    /// Marks the attempt as a last try. Use this if the sender knows that the server accepted later
+    /// items before the [DeliveryMachine] was created.
     public Send asLastTry() {
       return new Send(from, below, Purpose.LAST_TRY);
     }
@@ -25,14 +26,16 @@ public sealed interface Action {
 
   enum Purpose {
     NORMAL,
-    /// The first refused items. They go before later ones, so the order holds if the cause is gone.
+    /// A retry of the first refused items. They are sent before later items, so the order is
+    /// preserved if the cause of the refusal is gone.
     REPEAT,
-    /// Items behind refused ones, to find out whether the server takes anything.
+    /// Items that follow the refused items, sent to find out whether the server accepts anything.
     PROBE,
-    /// The server has taken a later item, so a refusal is final. They are sent once more because it
-    /// may have been repaired in between.
+    /// The final attempt for refused items. The server has accepted a later item, so another
+    /// refusal is final. The items are sent once more because the server may have been fixed in the
+    /// meantime.
     LAST_TRY,
-    /// To find the item that an operator wants to skip.
+    /// An attempt to isolate the failing item that an operator wants to skip.
     ISOLATE
   }
 }

@@ -2,31 +2,35 @@ package io.relais.runtime.delivery;
 
 import java.time.Duration;
 
-/// What a server has said to one attempt.
+/// A server's response to one delivery attempt.
 public sealed interface Answer {
   Answer TAKEN = new Taken();
   Answer TAKEN_IN_PART = new TakenInPart();
 
   record Taken() implements Answer {}
 
-  /// It has taken some items, and refused the others for good. The sender knows which.
+  /// The server accepted some items, and permanently refused the others. The sender knows which
+  /// items were refused.
   record TakenInPart() implements Answer {}
 
-  /// Nothing is known to have arrived.
+  /// No item is known to have arrived.
   sealed interface Failure extends Answer {
-    /// For operators.
+    /// The reason for the failure, for operators.
     String why();
   }
 
-  /// It has refused every item for good. The cause can also be a wrong permission.
+  /// The server permanently refused every item. The cause can also be a misconfigured permission.
   record Refused(String why) implements Failure {}
 
-  /// @param retryAfter the shortest pause that it has asked for; zero: none
+  /// A temporary failure.
+  ///
+  /// @param retryAfter the minimum delay that the server has requested, or zero if it has not
+  ///   requested one
   record NotNow(String why, Duration retryAfter) implements Failure {}
 
-  /// Our credentials are wrong, so no item is at fault.
+  /// The sender's credentials are wrong, so no item is at fault.
   record Unauthorized(String why) implements Failure {}
 
-  /// The items may have arrived, so a retry can cause duplicates.
+  /// The server did not respond. The items may have arrived, so a retry can cause duplicates.
   record NoAnswer(String why) implements Failure {}
 }

@@ -11,30 +11,33 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which items go to a server next, when, and which are given up. It knows them only by
-/// their numbers, from 0. The sender asks for the [#next] action, does the I/O, and reports
-/// [#onSent] and [#onAnswer]. It may have several attempts in flight.
+/// A state machine that decides which items to send to a server next, when to send them, and which
+/// items to give up on. It knows the items only by their sequence numbers, starting at 0. The
+/// sender calls [#next] to get an action, does the I/O, and reports back through [#onSent] and
+/// [#onAnswer]. The sender may have several attempts in flight.
 ///
-/// A refusal is final only if the server takes an item of the same attempt, or a later one. While
-/// it refuses everything, the first few items are repeated, and each later one is tried once. After
-/// any other failure, all items wait.
+/// A refusal is final only if the server accepts another item of the same attempt, or a later item.
+/// While the server refuses everything, the first few items are retried, and each later item is
+/// tried once. After any other failure, all items wait.
 ///
-/// Owner: one thread, or one lock. Any thread may call [#outage].
+/// Owner: one thread, or callers that hold the same lock. Any thread may call [#outage].
 public final class DeliveryMachine {
-  /// A single bad item usually has a good one behind it within this time, and is no outage.
+  /// How long refusals may last before they count as an outage. A single bad item is usually
+  /// followed by a good item within this time.
   private static final Duration REFUSAL_GRACE = Duration.ofSeconds(3);
 
   private static final int REPEATED_ITEMS = 8;
   private static final long WIDTH_MAX = Integer.MAX_VALUE;
 
   public enum State {
-    /// Items leave in order, as fast as the sender can.
+    /// Items are sent in order, as fast as the sender can send them.
     FLOWING,
-    /// The server has failed. Nothing leaves until the pause is over.
+    /// The server has failed. Nothing is sent until the pause is over.
     PAUSED,
-    /// It has refused the first items. They are repeated after a pause.
+    /// The server has refused the first items. They are retried after a pause.
     REFUSED,
-    /// It has refused them again. Later items leave until one of them is answered.
+    /// The server has refused the first items again. Later items are sent until one of them gets a
+    /// response.
     PROBING
   }
 
@@ -46,24 +49,27 @@ public final class DeliveryMachine {
   private final TreeSet<Long> inFlight = new TreeSet<>(); // the first item of each attempt
   private State state = State.FLOWING;
   private long end;
-  private long refusedBelow; // since the last progress
+  private long refusedBelow; // the end of the items that were refused since the last progress
   private long overtakenBelow;
   private long postponedBelow;
   private long skippableBelow;
-  private long width = WIDTH_MAX; // of PROBE and ISOLATE: one item can make a whole batch fail
+  // the batch size for PROBE and ISOLATE, because one item can make a whole batch fail
+  private long width = WIDTH_MAX;
   private int failures;
   private long retryNanos;
   private long probeNanos;
   private volatile long outageNanos;
   private volatile @Nullable String problem;
 
-  /// @param probePause the longest pause after a refusal, while some items were not tried yet
+  /// @param probePause the longest pause after a refusal, as long as some items have not been tried
+  ///   yet
   public DeliveryMachine(
       Clock clock, Backoff backoff, Duration probePause, RandomGenerator random) {
     this(clock, unused -> backoff, probePause, random);
   }
 
-  /// For a server that punishes some failures, as with a ban after wrong passwords.
+  /// Creates a machine whose backoff depends on the failure. Use it for a server that penalizes
+  /// some failures, for example with a ban after wrong passwords.
   public DeliveryMachine(
       Clock clock,
       Function<Answer.Failure, Backoff> backoffs,
@@ -77,7 +83,8 @@ public final class DeliveryMachine {
 
   // ---- actions
 
-  /// Changes nothing, so a sender without room can ignore the result.
+  /// Returns the next action. This changes no state, so a sender without free capacity can ignore
+  /// the result.
   public Action next() {
     long head = unsent.ceiling(0);
     if (head == Ranges.NONE) {
@@ -90,8 +97,9 @@ public final class DeliveryMachine {
     };
   }
 
-  /// Replaces [#next] while an operator wants to skip an item. The one that makes a batch fail need
-  /// not be its first. So this sends growing batches, until an item fails alone.
+  /// Use this instead of [#next] while an operator wants to skip an item. The item that makes a
+  /// batch fail is not necessarily the first in the batch, so this method sends growing batches
+  /// until an item fails on its own.
   public Action nextToSkip() {
     return canSkip() && inFlight.isEmpty() ? send(first(), width, Purpose.ISOLATE) : next();
   }
@@ -114,7 +122,8 @@ public final class DeliveryMachine {
     return new Send(from, unsent.endOf(from), purpose).limit(items);
   }
 
-  /// Otherwise each retry of a postponed item would let more items pass it.
+  /// Holds back later items while a postponed item is in flight. Otherwise, each retry of a
+  /// postponed item would let more items overtake it.
   private Action unlessOvertaking(Send send) {
     boolean overtakes = send.from() >= postponedBelow && inFlight.lower(postponedBelow) != null;
     return overtakes ? Action.IDLE : send;
@@ -138,19 +147,21 @@ public final class DeliveryMachine {
 
   // ---- events
 
-  /// Ignores numbers up to the highest that was queued before.
+  /// Adds a range of items to send. Numbers up to the highest number that was queued before are
+  /// ignored.
   public void onQueued(long from, long below) {
     unsent.add(Math.max(from, end), below);
     end = Math.max(end, below);
   }
 
-  /// The sender has dropped and counted the oldest items itself, for example because they expired.
-  /// An attempt in flight must be removed whole, and its answer must not be reported.
+  /// Reports that the sender has dropped and counted the oldest items itself, for example because
+  /// they expired. An attempt in flight must be removed completely, and its response must not be
+  /// reported.
   public void onRemoved(long below) {
     onRemoved(0, below);
   }
 
-  /// The same for any range.
+  /// Like [#onRemoved(long)], but for any range of items.
   public void onRemoved(long from, long below) {
     unsent.remove(from, below);
     inFlight.subSet(from, below).clear();
@@ -159,7 +170,9 @@ public final class DeliveryMachine {
     }
   }
 
-  /// @param send the last action, or its beginning
+  /// Reports that an attempt has started.
+  ///
+  /// @param send the last action, possibly limited to its first items
   public void onSent(Send send) {
     unsent.remove(send.from(), send.below());
     inFlight.add(send.from());
@@ -205,7 +218,7 @@ public final class DeliveryMachine {
   }
 
   private Verdict settle() {
-    if (state != State.PAUSED) { // else another attempt of the same window has failed
+    if (state != State.PAUSED) { // if paused, another attempt in the same window has failed
       resume();
     }
     return Verdict.SETTLE;
@@ -249,7 +262,8 @@ public final class DeliveryMachine {
     }
     retryNanos = now + pause;
     if (send.purpose() != Purpose.REPEAT) {
-      refusedBelow = Math.min(refusedBelow, send.from()); // these items still need their try
+      // these items have not had a conclusive attempt yet, so they do not count as refused
+      refusedBelow = Math.min(refusedBelow, send.from());
     }
     postponedBelow = Math.max(postponedBelow, send.below());
     width = 1;
@@ -257,7 +271,9 @@ public final class DeliveryMachine {
     return keep(send);
   }
 
-  /// @return the pause in nanoseconds
+  /// Records a failure.
+  ///
+  /// @return the pause before the next attempt, in nanoseconds
   private long countFailure(Answer.Failure answer) {
     problem = answer.why();
     return backoffs.apply(answer).pause(++failures, random).toNanos();
@@ -269,28 +285,29 @@ public final class DeliveryMachine {
     return Verdict.KEEP;
   }
 
-  // ---- questions
+  // ---- queries
 
   public State state() {
     return state;
   }
 
-  /// All items below this number are finished.
+  /// Returns the number of the first unfinished item. All items below this number are finished.
   public long first() {
     return Math.min(unsent.ceiling(0), inFlight.isEmpty() ? end : inFlight.first());
   }
 
-  /// A skip applies only to items that were waiting at the last failure.
+  /// Whether an item can be skipped. A skip applies only to items that were waiting at the time of
+  /// the last failure.
   public boolean canSkip() {
     return first() < skippableBelow;
   }
 
-  /// Why items wait; null: nothing has failed since the last progress.
+  /// Why items are waiting, or null if nothing has failed since the last progress.
   public @Nullable String problem() {
     return problem;
   }
 
-  /// The [#problem], if it should have an alarm.
+  /// Returns the [#problem] if it should raise an alarm, or null otherwise.
   public @Nullable String outage() {
     String currentProblem = problem;
     return clock.nanos() - outageNanos >= 0 ? currentProblem : null;

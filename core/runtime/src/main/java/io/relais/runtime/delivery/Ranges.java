@@ -5,15 +5,16 @@ import static java.util.Objects.requireNonNull;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A set of numbers, whose memory grows only with its gaps.
+/// A set of numbers that is stored as ranges, so its memory use grows only with the number of gaps.
 ///
-/// Owner: its [DeliveryMachine].
+/// Owner: the [DeliveryMachine] that created it.
 final class Ranges {
   static final long NONE = Long.MAX_VALUE;
 
-  private final TreeMap<Long, Long> starts = new TreeMap<>(); // by the number after each range
+  // the start of each range, keyed by its exclusive end
+  private final TreeMap<Long, Long> starts = new TreeMap<>();
 
-  /// The numbers must not be in the set.
+  /// Adds a range of numbers, none of which may already be in the set.
   void add(long from, long below) {
     if (from < below) {
       Long before = starts.remove(from);
@@ -30,13 +31,14 @@ final class Ranges {
     }
   }
 
-  /// The lowest member that is not below a number, or [#NONE].
+  /// Returns the lowest member that is at least `number`, or [#NONE].
   long ceiling(long number) {
     Map.Entry<Long, Long> range = starts.higherEntry(number);
     return range == null ? NONE : Math.max(number, range.getValue());
   }
 
-  /// The first gap after [#ceiling], which must exist.
+  /// Returns the exclusive end of the range that contains the [#ceiling] of `number`. That range
+  /// must exist.
   long endOf(long number) {
     return starts.higherKey(number);
   }

@@ -1,11 +1,11 @@
 package io.relais.runtime.delivery;
 
-/// What a sender must do with the items of an attempt, after the answer.
+/// What a sender must do with the items of an attempt after the server's response.
 public enum Verdict {
-  /// Remove them. Count those that were taken as sent, and the others as refused.
+  /// Remove the items. Count the accepted items as sent, and the others as refused.
   SETTLE,
-  /// Count nothing: they will be sent again.
+  /// Keep the items and count nothing, because they will be sent again.
   KEEP,
-  /// Remove the only item, and count it as skipped.
+  /// Remove the attempt's only item, and count it as skipped.
   SKIP
 }

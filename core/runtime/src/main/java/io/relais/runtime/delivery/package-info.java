@@ -1,4 +1,5 @@
-/// The rules for whatever leaves the node: what to send, when to retry, and what to drop.
+/// The delivery logic for all data that the node sends to other servers: what to send, when to
+/// retry, and what to drop.
 @NullMarked
 package io.relais.runtime.delivery;
 

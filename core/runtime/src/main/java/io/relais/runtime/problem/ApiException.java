@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Ends a request with an error.
+/// Fails an API request with an error response.
 public class ApiException extends RuntimeException {
   private static final long serialVersionUID = 1;
   protected static final String TYPES = "https://relais.io/problems/";
@@ -94,7 +94,7 @@ public class ApiException extends RuntimeException {
     return of(409, "Conflict", detail);
   }
 
-  /// What another node has answered.
+  /// Creates the exception for an error response from another node.
   public static ApiException of(Problem problem) {
     return new ApiException(
         problem.status(),
@@ -126,7 +126,7 @@ public class ApiException extends RuntimeException {
     return of(500, "Internal error", "The node failed; see its log");
   }
 
-  /// The same error, with a text in front of its detail.
+  /// Returns a copy of this error with a prefix in front of its detail.
   public ApiException after(String text) {
     return new ApiException(status, type, title, text + getMessage(), errors, headers);
   }

@@ -23,7 +23,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Seeded histories of a sender and a server. The model keeps its own account of every item.
+/// Tests the [DeliveryMachine] with seeded random interactions between a sender and a server. The
+/// model tracks every item independently of the machine.
 class DeliveryModelTest {
   private static final Backoff BACKOFF = new Backoff(ofSeconds(1), ofSeconds(30));
   private static final Duration PROBE_PAUSE = ofMillis(100);
@@ -48,7 +49,9 @@ class DeliveryModelTest {
     }
   }
 
-  /// @param highestTaken when it was sent
+  /// A request in flight.
+  ///
+  /// @param highestTaken the value of `History.highestTaken` when the request was sent
   private record Attempt(Send send, List<Long> items, long highestTaken) {}
 
   private static final class History {
@@ -60,7 +63,8 @@ class DeliveryModelTest {
     final List<Server> conditions = new ArrayList<>(List.of(Server.values()));
     final TreeSet<Long> waiting = new TreeSet<>();
     final Set<Long> bad = new HashSet<>();
-    final Set<Long> refused = new HashSet<>(); // since the last other answer
+    // items refused since the last other kind of response
+    final Set<Long> refused = new HashSet<>();
     final List<Attempt> inFlight = new ArrayList<>();
     Server server = Server.WORKING;
     Instant quietUntil = Instant.MIN;
@@ -95,7 +99,7 @@ class DeliveryModelTest {
       server = Server.WORKING;
       skips = 0;
       drain();
-      // A good item that was refused looks like a bad one, until a later one is taken.
+      // A good item that was refused looks like a bad item until the server accepts a later one.
       check(
           conditions.contains(Server.DENYING) || bad.containsAll(waiting),
           "a good item is blocked");
@@ -144,7 +148,7 @@ class DeliveryModelTest {
       check(
           inFlight.stream().flatMap(other -> other.items.stream()).noneMatch(items::contains),
           "an item is in flight twice");
-      if (send.purpose() == ISOLATE) { // the operator has asked for it
+      if (send.purpose() == ISOLATE) { // the operator requested this attempt, so no pause applies
         quietUntil = Instant.MIN;
         refused.clear();
       }

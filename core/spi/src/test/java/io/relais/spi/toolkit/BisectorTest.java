@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The items are numbers. Even and odd ones differ in shape.
+/// The items in these tests are numbers. Even and odd numbers count as two different shapes.
 class BisectorTest {
   private static final Refused BAD = new Refused("bad", Fault.SOME_ITEMS);
 
@@ -189,7 +189,9 @@ class BisectorTest {
     return IntStream.range(0, count).boxed().toList();
   }
 
-  /// @return false if the server has failed, which it does after so many requests
+  /// Writes `count` items to a server that fails after `requestsMax` requests.
+  ///
+  /// @return false if the server failed before the write was complete
   private boolean writes(int count, int requestsMax, Predicate<List<Integer>> isGood) {
     int last = requests.size() + requestsMax;
     Attempt<Integer> server =

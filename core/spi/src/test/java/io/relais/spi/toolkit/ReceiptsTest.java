@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The items are letters. The server answers each from a script: `+` stored, `-` refused, `!` no
-/// answer.
+/// The items in these tests are letters. The server responds to each item according to a script:
+/// `+` means stored, `-` means refused, and `!` means no response.
 class ReceiptsTest {
   private final Receipts<String> receipts = new Receipts<>(item -> item);
   private final List<String> refused = new ArrayList<>();
@@ -105,7 +105,8 @@ class ReceiptsTest {
     assertThatThrownBy(() -> write(stream, items, script)).hasMessage("no answer");
   }
 
-  /// @return what the server has got
+  /// Writes the items to a server that follows `script`, and returns the items that the server
+  /// stored or refused, in order.
   private String write(long stream, String items, String script) throws Exception {
     var sent = new StringBuilder();
     Receipts.Sender<String> server =

@@ -3,7 +3,7 @@ package io.relais.storage.table;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Reads what a [ByteWriter] wrote. What ends too early is a [StoreException].
+/// Reads data written by a [ByteWriter]. Throws [StoreException] if the data is truncated.
 public final class ByteReader {
   private final byte[] array;
   private int at;
@@ -92,7 +92,7 @@ public final class ByteReader {
     return new String(sized(), StandardCharsets.UTF_8);
   }
 
-  /// All that is left.
+  /// Reads all remaining bytes.
   public byte[] rest() {
     return bytes(array.length - at);
   }

@@ -3,11 +3,12 @@ package io.relais.storage.table;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Bytes that grow. Numbers of fixed width are big-endian, so that keys sort by them.
+/// A growable byte buffer. Fixed-width numbers are big-endian, so that keys sort in numeric order.
 public final class ByteWriter {
   private static final int RESERVE_BYTES_MAX = 256 * 1024;
 
-  /// A writer gets only a few parts of this size, so they do not double its array.
+  /// A single write larger than this does not double the array, because a writer gets only a few
+  /// such writes.
   private static final int HUGE_BYTES = 2 << 20;
 
   private byte[] array;
@@ -30,7 +31,7 @@ public final class ByteWriter {
     return this;
   }
 
-  /// Clears the writer, and frees its array if that has grown beyond a size.
+  /// Clears the writer, and frees its array if the array is larger than `capacityMax`.
   public void clearAndShrink(int capacityMax) {
     clear();
     if (array.length > capacityMax) {
@@ -38,7 +39,7 @@ public final class ByteWriter {
     }
   }
 
-  /// Takes back what was written behind this length.
+  /// Truncates the content to the given length.
   public void cut(int to) {
     length = to;
   }
@@ -49,7 +50,7 @@ public final class ByteWriter {
 
   private void room(int extraBytes) {
     if (array.length - length < extraBytes) {
-      // With a reserve, so that the few bytes after a large payload do not double the array.
+      // Add a reserve, so that the few bytes after a large payload do not double the array.
       int reserve = Math.min(extraBytes / 16, RESERVE_BYTES_MAX);
       int doubled = extraBytes > HUGE_BYTES ? 0 : array.length * 2;
       array = Arrays.copyOf(array, Math.max(doubled, length + extraBytes + reserve));
@@ -74,7 +75,7 @@ public final class ByteWriter {
     return this;
   }
 
-  /// Seven bits a byte, the lowest first; at most ten bytes.
+  /// Writes a varint: seven bits per byte, lowest bits first, at most ten bytes.
   public ByteWriter variable(long value) {
     room(10);
     long rest = value;
@@ -97,7 +98,7 @@ public final class ByteWriter {
     return this;
   }
 
-  /// With its length before it.
+  /// Writes the bytes, prefixed with their length.
   public ByteWriter sized(byte[] value) {
     return variable(value.length).bytes(value);
   }

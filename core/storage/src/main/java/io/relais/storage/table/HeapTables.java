@@ -53,7 +53,7 @@ public final class HeapTables implements Tables {
 
   @Override
   public void reclaim() {
-    // the garbage collector does
+    // left to the garbage collector
   }
 
   @Override
@@ -107,7 +107,7 @@ public final class HeapTables implements Tables {
 
     @Override
     public void close() {
-      // nothing is held
+      // nothing to release
     }
   }
 }

@@ -6,18 +6,18 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The tables, with the changes of the current batch. A batch is written as a whole, so a command
-/// may need to read data that is not written yet. Sorting these changes takes time, so it happens
-/// only when a command calls [#see].
+/// A view of the tables that includes the changes of the current batch. A batch is written as a
+/// whole, so a command may need to read data that is not written yet. Sorting these changes takes
+/// time, so it happens only when a command calls [#see].
 ///
-/// Owner: the applier. Limits: those of the batch.
+/// Owner: the applier. Limits: the size of the batch.
 public final class Overlay {
-  private static final byte[] DELETED = new byte[0]; // known by its identity
+  private static final byte[] DELETED = new byte[0]; // sentinel, compared by identity
 
   private final Tables tables;
   private final Writes writes;
   private final NavigableMap<byte[], byte[]> changes = new TreeMap<>(Arrays::compareUnsigned);
-  private int seenTo; // in the bytes of the batch
+  private int seenTo; // offset in the batch up to which changes are visible
 
   public Overlay(Tables tables, Writes writes) {
     this.tables = tables;
@@ -54,7 +54,7 @@ public final class Overlay {
   private final class Both implements Cursor {
     private final Cursor written;
     private final byte[] below;
-    private Map.@Nullable Entry<byte[], byte[]> change; // the next one
+    private Map.@Nullable Entry<byte[], byte[]> change; // the next change in key order
     private boolean atChange;
 
     Both(Cursor written, byte[] from, byte[] below) {

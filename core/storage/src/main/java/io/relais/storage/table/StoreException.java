@@ -2,8 +2,8 @@ package io.relais.storage.table;
 
 import org.jspecify.annotations.Nullable;
 
-/// The store cannot be read or written. What was to be written may be there or not; the process
-/// must acknowledge nothing any more.
+/// Thrown when the store cannot be read or written. A failed write may or may not have reached the
+/// disk, so the process must not acknowledge anything afterwards.
 public final class StoreException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -28,7 +28,8 @@ public final class StoreException extends RuntimeException {
     this.kind = kind;
   }
 
-  /// Stored data is corrupt or missing, so a restart or more disk space cannot help.
+  /// Creates an exception for stored data that is corrupt or missing, so that a restart or more
+  /// disk space cannot help.
   public static StoreException damage(String message, @Nullable Throwable cause) {
     return new StoreException(message, cause, Kind.CORRUPTION);
   }
@@ -43,7 +44,7 @@ public final class StoreException extends RuntimeException {
     return kind != Kind.OTHER;
   }
 
-  /// Whether the disk has failed a read. The cause can be a bad sector, but also a short outage.
+  /// Whether the disk has failed a read. The cause can be a bad sector or just a short outage.
   public boolean isReadError() {
     return kind == Kind.READ_ERROR;
   }

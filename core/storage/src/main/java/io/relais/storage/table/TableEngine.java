@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Keeps [Tables] in a folder. A plugin provides it.
+/// A storage engine that keeps [Tables] in a folder. Provided by a plugin.
 public interface TableEngine {
-  /// A damaged place in a write-ahead log.
+  /// The location of a damaged record in a write-ahead log.
   record Damage(Path file, long offset) {
     @Override
     public String toString() {
@@ -23,14 +23,14 @@ public interface TableEngine {
   /// @throws StoreException if they are damaged
   Tables open(Path folder, long cacheBytes);
 
-  /// Opens existing tables, and changes no file.
+  /// Opens existing tables read-only, without changing any file.
   Tables openToRead(Path folder, long cacheBytes);
 
-  /// Copies tables that nobody has open into an empty folder.
+  /// Copies closed tables into an empty folder.
   void copy(Path from, Path to) throws IOException;
 
-  /// Reads a checkpoint that was made between two writes, and compares the checksums. Changes no
-  /// file.
+  /// Reads a checkpoint that was created between two writes, and verifies its checksums. Does not
+  /// change any file.
   ///
   /// @throws StoreException with the name of a damaged file
   default void verify(Path folder) throws IOException {
@@ -40,7 +40,7 @@ public interface TableEngine {
     }
   }
 
-  /// @throws StoreException for the first one
+  /// @throws StoreException if the list is not empty; the message describes the first damage
   static void requireNone(List<Damage> damages) {
     if (!damages.isEmpty()) {
       Damage first = damages.getFirst();
@@ -54,15 +54,16 @@ public interface TableEngine {
   /// @throws StoreException with the name of a damaged file
   void checkCheckpoint(Path folder) throws IOException;
 
-  /// The same for tables that a node has written to. It finds losses that [#open] would overlook.
+  /// Like [#checkCheckpoint], but for tables that a node has written to. Detects lost data that
+  /// [#open] would overlook.
   void checkFiles(Path folder) throws IOException;
 
-  /// Checks the logs of tables that nobody has open.
+  /// Checks the write-ahead logs of closed tables.
   ///
-  /// @param folder may not exist
-  /// @return the first damage; empty if only the end of the log is incomplete
+  /// @param folder the folder of the tables, which need not exist
+  /// @return the first damage, or an empty list if the log is intact or only its tail is incomplete
   List<Damage> checkLog(Path folder) throws IOException;
 
-  /// Like [#checkLog], but also removes an incomplete end.
+  /// Like [#checkLog], but also truncates an incomplete tail.
   List<Damage> checkAndCutLog(Path folder) throws IOException;
 }

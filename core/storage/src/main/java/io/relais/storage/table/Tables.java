@@ -5,8 +5,8 @@ import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Sorted keys with values, which store the state. Changes are written in batches. Keys are
-/// compared as unsigned bytes. The first byte of a key says to which table it belongs.
+/// The sorted key-value store that holds the state. Changes are written in batches. Keys are
+/// compared as unsigned bytes. The first byte of a key identifies its table.
 ///
 /// Owner: the applier's thread. Errors are [StoreException]s. After a failed write, nothing more
 /// may be written.
@@ -16,11 +16,11 @@ public interface Tables extends AutoCloseable {
 
   byte @Nullable [] get(byte[] key);
 
-  /// Opens a cursor for the keys from `from` to `below`, without `below`. It sees only data that
-  /// was written before.
+  /// Opens a cursor for the keys from `from` (inclusive) to `below` (exclusive). The cursor sees
+  /// only data that has already been written.
   Cursor cursor(byte[] from, byte[] below);
 
-  /// Writes a batch completely, and clears it.
+  /// Writes a batch atomically, and then clears `writes`.
   ///
   /// @param sync whether to wait until this and all earlier writes are on disk
   void write(Writes writes, boolean sync);
@@ -31,37 +31,41 @@ public interface Tables extends AutoCloseable {
   /// Frees the disk space of deleted data in the background.
   void reclaim();
 
-  /// The size of the files, including deleted data. Empty while [#reclaim] runs, and without files.
+  /// The size of the files, including deleted data. Empty while [#reclaim] is running, or if the
+  /// tables do not use files.
   default OptionalLong settledBytes() {
     return OptionalLong.empty();
   }
 
-  /// Removes the deleted and overwritten values of these keys from the files. Any thread.
+  /// Removes the deleted and overwritten values of a key range from the files. May be called from
+  /// any thread.
   default void purge(byte[] from, byte[] below) {}
 
-  /// Does most of the work of a [#checkpoint], so that one right afterwards is quick. Any thread.
+  /// Does most of the work of a [#checkpoint] in advance, so that a checkpoint right afterwards is
+  /// quick. May be called from any thread.
   default void prepareCheckpoint() {}
 
-  /// Copies all tables while they are in use. Any thread, but not while the tables are being
-  /// closed.
+  /// Copies all tables while they are in use. May be called from any thread, but not while the
+  /// tables are being closed.
   ///
   /// @param into a folder that does not exist yet, on the same disk
   void checkpoint(Path into);
 
-  /// Reads everything and compares the checksums.
+  /// Reads all data and verifies the checksums.
   ///
   /// @throws StoreException with the name of a damaged file
   default void verify() {}
 
-  /// Compares the checksums of one file after another, while the tables are in use. Any thread, but
-  /// not while the tables are being closed.
+  /// Verifies the checksums of one file after another, while the tables are in use. May be called
+  /// from any thread, but not while the tables are being closed.
   ///
-  /// @param afterFile gets the size of each file, or of a group of huge values, and returns whether
-  ///   to continue
+  /// @param afterFile receives the size of each verified file or group of huge values, and returns
+  ///   whether to continue
   /// @throws StoreException with the name of a damaged file
   default void scrub(LongPredicate afterFile) {}
 
-  /// Checks that a folder from [#checkpoint] can be opened and read completely. Any thread.
+  /// Checks that a folder from [#checkpoint] can be opened and read completely. May be called from
+  /// any thread.
   ///
   /// @throws StoreException with the name of a damaged file
   default void verifyCheckpoint(Path folder) {}

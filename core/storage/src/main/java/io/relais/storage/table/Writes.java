@@ -5,11 +5,12 @@ import org.jspecify.annotations.Nullable;
 
 /// The changes of one batch, in the format that RocksDB expects: eight bytes for its sequence
 /// number, four for the number of records (little-endian), then the records. Each record has a tag
-/// and a key, and a value unless it deletes the key. Keys and values start with their lengths.
+/// and a key, and a value unless it deletes the key. Keys and values are prefixed with their
+/// lengths.
 ///
-/// The first record is the *head* with the key [#HEAD_KEY]. It contains the position of the batch,
-/// the last position that was synced, and other numbers. With these, the check of the log can tell
-/// whether the end of a log is only incomplete or damaged.
+/// The first record is the *head*, which has the key [#HEAD_KEY]. It contains the position of the
+/// batch, the last position that was synced, and other numbers. The log check uses the two
+/// positions to distinguish an incomplete tail of the write-ahead log from a damaged one.
 ///
 /// Owner: the applier.
 public final class Writes {
@@ -25,10 +26,10 @@ public final class Writes {
   /// The number of values in the head.
   public static final int HEAD_NUMBERS = 10;
 
-  /// The position of the head's value.
+  /// The byte offset of the head's value.
   public static final int HEAD_AT = HEADER + 4;
 
-  /// The position of the first record after the head.
+  /// The byte offset of the first record after the head.
   private static final int FIRST_AT = HEAD_AT + HEAD_NUMBERS * Long.BYTES;
 
   private ByteWriter bytes = new ByteWriter(64 * 1024);
@@ -89,12 +90,12 @@ public final class Writes {
     bytes.u1(DELETE_ONCE).variable(key.length()).bytes(key.array(), 0, key.length());
   }
 
-  /// Passes all records to a visitor, except the head.
+  /// Passes all records except the head to a visitor.
   ///
-  /// @param from the last returned value; 0: start with the first record
-  /// @return where the next record will begin
+  /// @param from the result of the previous call, or 0 to start with the first record
+  /// @return the offset at which the next record will begin
   int forEach(int from, Visitor visitor) {
-    int unusedBytes = bytes.array().length - bytes.length(); // room
+    int unusedBytes = bytes.array().length - bytes.length(); // unused capacity of the array
     var records = new ByteReader(bytes.array(), Math.max(from, FIRST_AT));
     while (records.left() > unusedBytes) {
       int tag = records.u1();
@@ -104,7 +105,7 @@ public final class Writes {
   }
 
   interface Visitor {
-    /// @param value null: the key is deleted
+    /// @param value the new value, or null if the key is deleted
     void onRecord(byte[] key, byte @Nullable [] value);
   }
 

@@ -15,11 +15,13 @@ import java.util.Arrays;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads tables for a check. What is wrong with one record is noted, and the next one is read.
+/// Reads tables during a consistency check. A problem with one record is reported, and the check
+/// continues with the next record.
 ///
 /// Owner: one thread, while nothing is written.
 final class CheckedTables {
-  private static final String TABLES = "abcdefghijklmnopqrstuvwxy"; // in their order
+  // the table prefixes, in key order
+  private static final String TABLES = "abcdefghijklmnopqrstuvwxy";
 
   private final Tables tables;
   private final StoreCheck.Findings found;
@@ -45,7 +47,7 @@ final class CheckedTables {
     return tables.cursor(Keys.first(table), Keys.behind(table));
   }
 
-  /// Something is wrong with the record that is being read.
+  /// Thrown when the record that is being read is invalid.
   private static final class Wrong extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -54,9 +56,10 @@ final class CheckedTables {
     }
   }
 
-  /// Does a part of the work. What is wrong there is noted, and the check goes on.
+  /// Runs one step of the check. If the step fails, the failure is reported as damage and the check
+  /// continues.
   ///
-  /// @param where names the part
+  /// @param where names the checked part in the report
   void attempt(String where, Runnable work) {
     try {
       work.run();
@@ -67,7 +70,7 @@ final class CheckedTables {
 
   /// Reads all records of a table.
   ///
-  /// @param label a record is called
+  /// @param label what a record of this table is called in the report
   void each(char table, String label, BiConsumer<byte[], byte[]> record) {
     attempt(
         "the table '%c' (%s)".formatted(table, label),
@@ -86,7 +89,7 @@ final class CheckedTables {
         });
   }
 
-  /// Names a record so that a reader can find it.
+  /// Describes a record by its key, so that the reader of the report can find it.
   static String name(String label, byte[] at) {
     return switch (at[0]) {
       case Keys.SESSION,
@@ -131,7 +134,7 @@ final class CheckedTables {
     T read(ByteReader from);
   }
 
-  /// Reads a value that must hold nothing else.
+  /// Reads a value, and fails if any bytes are left after it.
   static <T> T whole(ByteReader from, Reading<T> parts) {
     T read = parts.read(from);
     if (!from.isAtEnd()) {
@@ -140,14 +143,14 @@ final class CheckedTables {
     return read;
   }
 
-  @SuppressWarnings("AnnotateFormatMethod") // the annotation would be a dependency
+  @SuppressWarnings("AnnotateFormatMethod") // the annotation would add a dependency
   static void require(boolean condition, String format, Object... values) {
     if (!condition) {
       throw new Wrong(format.formatted(values));
     }
   }
 
-  /// Reads some numbers of variable length.
+  /// Skips `count` variable-length numbers.
   static int numbers(ByteReader from, int count) {
     for (int i = 0; i < count; i++) {
       from.variable();
@@ -155,7 +158,8 @@ final class CheckedTables {
     return count;
   }
 
-  /// Notes what is wrong, where the rest of the record can still be checked.
+  /// Like [#require], but reports the problem without throwing, so that the rest of the record is
+  /// still checked.
   @SuppressWarnings("AnnotateFormatMethod")
   void expect(String where, boolean condition, String format, Object... values) {
     if (!condition) {
@@ -183,7 +187,7 @@ final class CheckedTables {
         });
   }
 
-  /// Looks for records where there should be none.
+  /// Reports damage if the tables contain any record. Called when the metadata record is missing.
   void findAny() {
     attempt(
         "the store metadata record",

@@ -1,7 +1,7 @@
 package io.relais.storage.tools;
 
-/// An item cannot be part of a store, or not at this place. The message is a sentence that says
-/// what would be right.
+/// Thrown when an item is invalid, or is not allowed at this point of an import. The message is a
+/// sentence that says what is expected.
 public final class InvalidItemException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -9,22 +9,22 @@ import io.relais.storage.table.Tables;
 import java.util.Arrays;
 import java.util.function.LongPredicate;
 
-/// Counts how many records refer to each message of the [MessagePool] by reading all of them. It
-/// goes through the records once for each window of messages, so that memory does not depend on how
-/// many messages there are.
+/// Counts the references to each message in the [MessagePool] by scanning all queue entries and
+/// retained messages. It scans them once for each window of messages, so that memory use does not
+/// depend on the number of messages.
 ///
-/// Owner: the thread that made it. Limits: [#WINDOW] messages are counted at a time.
+/// Owner: the thread that created it. Limits: [#WINDOW] messages are counted at a time.
 public final class PoolReferences {
   static final int WINDOW = 1_000_000;
 
-  /// Is told the results.
+  /// Receives the results.
   public interface Found {
-    /// @param references may be 0
+    /// @param references the number of records that refer to the message; may be 0
     void message(long id, int references);
 
-    /// A record refers to a message that does not exist.
+    /// Called when a record refers to a message that does not exist.
     ///
-    /// @param key of the entry or the retained message
+    /// @param key the key of the queue entry or retained message
     void missing(byte[] key, long id);
   }
 
@@ -42,7 +42,7 @@ public final class PoolReferences {
 
   public void count(Found found) {
     long[] ids = new long[1024];
-    long above = -1; // the last message of the window before
+    long above = -1; // the last message ID of the previous window
     while (true) {
       int size = 0;
       byte[] from = key(above + 1);
@@ -71,7 +71,8 @@ public final class PoolReferences {
     return Keys.number(new ByteWriter(16), Keys.POOLED, id).copy();
   }
 
-  /// Counts the references to messages from behind `above` up to `maxId`.
+  /// Counts the references to the messages with IDs from `above` (exclusive) to `maxId`
+  /// (inclusive).
   private int[] count(long[] ids, int size, long above, long maxId, Found found) {
     int[] counts = new int[size];
     try (Cursor entries = tables.cursor(Keys.first(Keys.ENTRY), Keys.behind(Keys.ENTRY))) {

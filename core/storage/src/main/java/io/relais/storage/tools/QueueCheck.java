@@ -19,9 +19,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Compares queues with the entries that they have, as a part of [RecordCheck].
+/// Checks that each queue's record agrees with the queue's entries, as part of [RecordCheck].
 ///
-/// Owner: one thread. Limits: the numbers of all queues are in memory.
+/// Owner: one thread. Limits: the IDs of all queues are in memory.
 final class QueueCheck {
   /// The session or shared group that a queue belongs to.
   record Place(String name, boolean isSession) {}
@@ -29,7 +29,7 @@ final class QueueCheck {
   private final CheckedTables tables;
   private final StoreCheck.Findings found;
   private final ByteWriter key = new ByteWriter(64);
-  private final Map<Long, Place> places = new HashMap<>(); // by queue
+  private final Map<Long, Place> places = new HashMap<>(); // keyed by queue ID
   private final Set<Long> gone = new HashSet<>(); // queues whose entries are garbage
   private final Set<String> holding = new HashSet<>(); // shared groups with entries
 
@@ -52,12 +52,12 @@ final class QueueCheck {
     require(place != null && place.isSession(), "queue %d belongs to no session", queue);
   }
 
-  /// Whether something is in the queue of a shared group. After [#run].
+  /// Whether a shared group's queue has entries. Valid only after [#run].
   boolean hasEntries(String group) {
     return holding.contains(group);
   }
 
-  /// Reads the records of queues and the entries side by side.
+  /// Scans the queue records and the entries in step, like a merge join.
   void run() {
     try (Cursor heads = tables.cursor(Keys.QUEUE);
         Cursor entries = tables.cursor(Keys.ENTRY)) {
@@ -99,7 +99,8 @@ final class QueueCheck {
     return read[0];
   }
 
-  /// @param queue what its record says; null: it has none that could be read
+  /// @param queue the queue as described by its record, or null if the record is missing or
+  ///   unreadable
   private void queue(long id, @Nullable Queue queue, Cursor entries) {
     Place place = places.get(id);
     String where =
@@ -145,7 +146,7 @@ final class QueueCheck {
     tables.expect(where, queue.bytes() == size, "expected %d bytes, found %d", queue.bytes(), size);
   }
 
-  /// @return the bytes of its message
+  /// @return the size of the entry's message in bytes
   private int entry(byte[] at, byte[] value, @Nullable Queue queue) {
     require(at.length == 1 + 2 * Long.BYTES, "its key has %d bytes, not 17", at.length);
     long sequence = new ByteReader(at, 1 + Long.BYTES).u8();
@@ -162,7 +163,7 @@ final class QueueCheck {
     } else {
       require(record.isAtEnd(), "%d unexpected trailing bytes", record.left());
       byte[] counted = tables.get(Keys.number(key, Keys.REFERENCES, head.pooledId()));
-      if (counted != null) { // if it is missing, [RecordCheck] finds that
+      if (counted != null) { // a missing record is reported by RecordCheck
         var count = new ByteReader(counted);
         count.variable();
         long pooledBytes = count.variable();

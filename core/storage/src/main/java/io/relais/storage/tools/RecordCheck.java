@@ -30,18 +30,19 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Reads every record of a state and compares it with the others. Records that refer to another one
-/// must find it, and all counts must be right.
+/// Reads every record of a state and checks that it is consistent with the other records. Every
+/// referenced record must exist, and all counts must be correct.
 ///
-/// Owner: one thread, while nothing is written. Limits: the client ids of all sessions are in
-/// memory, besides what [QueueCheck] and [PoolReferences] need.
+/// Owner: one thread, while nothing is written. Limits: the client IDs of all sessions are in
+/// memory, in addition to what [QueueCheck] and [PoolReferences] need.
 final class RecordCheck {
   private final CheckedTables tables;
   private final StoreCheck.Findings found;
   private final ByteWriter key = new ByteWriter(64);
   private final QueueCheck queues;
   private final Set<String> clients = new HashSet<>();
-  private final Map<String, Integer> members = new HashMap<>(); // by shared filter
+  // member count, keyed by shared filter
+  private final Map<String, Integer> members = new HashMap<>();
   private Meta meta = Meta.EMPTY;
 
   RecordCheck(Tables tables, StoreCheck.Findings found) {
@@ -203,7 +204,7 @@ final class RecordCheck {
             from -> {
               StoredSubscription read = Records.readSubscription(text, from);
               if (Records.readOwed(value) != null) {
-                from.string(); // the last topic of the retained messages that it got
+                from.string(); // the last topic checked for retained messages
               }
               return read;
             });
@@ -234,7 +235,8 @@ final class RecordCheck {
     }
   }
 
-  /// A group without persistent members ends when its queue is empty. A named queue stays.
+  /// Checks that a group should still exist. A group without persistent members ends when its queue
+  /// is empty, unless the queue is named.
   private void hasPurpose(String filter, int count) {
     tables.expect(
         "group '" + filter + "'",
@@ -257,7 +259,7 @@ final class RecordCheck {
     }
   }
 
-  // ---- what belongs to entries
+  // ---- records attached to queue entries
 
   private void released(byte[] at, byte[] value) {
     require(value.length == 0, "%d unexpected trailing bytes", value.length);
@@ -361,7 +363,7 @@ final class RecordCheck {
       require(record.isAtEnd(), "%d unexpected trailing bytes", record.left());
       byte[] stored = tables.get(Keys.number(key, Keys.POOLED, head.pooledId()));
       if (stored == null) {
-        return; // [#references] finds that
+        return; // reported by references()
       }
       message = Records.readMessage(new ByteReader(stored));
     }

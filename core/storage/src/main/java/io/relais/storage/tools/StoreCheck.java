@@ -12,10 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Checks a store, from its files up to its records, and tells what it holds. It does not change
+/// Checks the files and records of a store, and reports what the store contains. Does not change
 /// the state.
 public final class StoreCheck {
-  /// How many damages are described. The others are only counted.
+  /// The maximum number of problems that a report describes. Further problems are only counted.
   public static final int DAMAGES_MAX = 100;
 
   private static final long CACHE_BYTES = 32 << 20;
@@ -23,7 +23,7 @@ public final class StoreCheck {
   private StoreCheck() {}
 
   /// @param where names a file and a position in it, or a record
-  /// @param what is wrong with it
+  /// @param what a description of the problem
   public record Damage(String where, String what) {
     @Override
     public String toString() {
@@ -31,16 +31,16 @@ public final class StoreCheck {
     }
   }
 
-  /// What a store holds, and what is wrong with it.
+  /// The contents of a store, and the problems found in it.
   ///
-  /// @param position how many commands were applied
+  /// @param position the number of commands that were applied
   /// @param logTimeMillis the latest log time of a command
-  /// @param wallMillis when the last batch was committed; 0: never
-  /// @param queues how many queues have entries or had some
-  /// @param bytes of all messages, each counted once
+  /// @param wallMillis when the last batch was committed, or 0 if never
+  /// @param queues the number of queues that have or had entries
+  /// @param bytes the size of all messages, each counted once
   /// @param diskBytes the size of all files
-  /// @param damages the first ones, at most [#DAMAGES_MAX]
-  /// @param damageCount how many there are in all
+  /// @param damages the first problems found, at most [#DAMAGES_MAX]
+  /// @param damageCount the total number of problems
   public record Report(
       int format,
       long position,
@@ -66,7 +66,7 @@ public final class StoreCheck {
     }
   }
 
-  /// What was found so far.
+  /// The results of the check so far.
   static final class Findings {
     final List<Damage> damages = new ArrayList<>();
     int damageCount;
@@ -75,7 +75,7 @@ public final class StoreCheck {
     int subscriptions;
     int queues;
     long queuedMessages;
-    long bytes; // of all messages and wills
+    long bytes; // size of all messages and wills
     int retained;
     long retainedBytes;
     int delayed;
@@ -109,7 +109,7 @@ public final class StoreCheck {
 
   /// Checks the logs, the checksums of all files, and the records.
   ///
-  /// @param directory is held by the caller, so nobody writes to it
+  /// @param directory the data directory, which the caller has locked so that nothing writes to it
   public static Report check(DataDirectory directory) throws IOException {
     var found = new Findings();
     Path state = directory.state();

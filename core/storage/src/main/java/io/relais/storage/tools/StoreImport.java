@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Makes a data directory out of [StoredItem]s. All of them or none: before [#finish] has returned,
-/// no node starts on the directory, whatever happens.
+/// Creates a data directory from [StoredItem]s. The import is all or nothing: even after a crash,
+/// no node starts on the directory unless [#finish] has completed.
 ///
 /// Owner: one thread.
 public final class StoreImport implements AutoCloseable {
@@ -29,8 +29,10 @@ public final class StoreImport implements AutoCloseable {
     this.writer = new StoreWriter(tables);
   }
 
-  /// @param path missing, or empty but for what an interrupted import left
-  /// @throws IOException with a sentence, if there is something else, or somebody holds it
+  /// @param path a directory that is missing, empty, or contains only the remains of an interrupted
+  ///   import
+  /// @throws IOException with a readable message, if the directory contains anything else or is
+  ///   locked
   public static StoreImport into(Path path, TableEngine engine) throws IOException {
     boolean isNew = !Files.exists(path);
     DataDirectory directory = DataDirectory.openToFill(path, engine);
@@ -43,15 +45,15 @@ public final class StoreImport implements AutoCloseable {
     }
   }
 
-  /// @throws InvalidItemException if the item cannot be, or not here; the import can only be given
-  ///   up then
+  /// @throws InvalidItemException if the item is invalid or not allowed at this point. The import
+  ///   must then be abandoned
   public void put(StoredItem item) throws InvalidItemException {
     writer.put(item);
   }
 
-  /// Verifies what was written, and makes it the state.
+  /// Verifies the written data, and makes it the directory's state.
   ///
-  /// @throws InvalidItemException if the items do not go together
+  /// @throws InvalidItemException if the items are inconsistent
   public StoreCheck.Report finish() throws InvalidItemException, IOException {
     writer.finish();
     StoreCheck.Report report = StoreCheck.check(tables);
@@ -78,7 +80,7 @@ public final class StoreImport implements AutoCloseable {
     }
   }
 
-  /// Without [#finish] before it, nothing is left.
+  /// Deletes everything that the import has written, unless [#finish] has succeeded.
   @Override
   public void close() throws IOException {
     closeTables();

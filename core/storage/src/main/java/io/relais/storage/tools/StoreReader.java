@@ -34,11 +34,11 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Passes on everything that tables hold, item by item. Garbage is left out, and so are the limits,
-/// which a node sets when it starts. The streams of sinks are left out too.
+/// Reads the contents of the tables as a sequence of [StoredItem]s. It omits garbage, the streams
+/// of sinks, and the limits, which a node sets when it starts.
 ///
 /// Owner: one thread, while nothing is written. Limits: one session or entry at a time is in
-/// memory, besides the numbers of ended queues and what [PoolReferences] needs.
+/// memory, in addition to the IDs of ended queues and what [PoolReferences] needs.
 public final class StoreReader {
   private final Tables tables;
   private final Consumer<StoredItem> items;
@@ -50,7 +50,7 @@ public final class StoreReader {
     this.items = items;
   }
 
-  /// @throws StoreException if the tables hold something that cannot be read
+  /// @throws StoreException if the tables contain a record that cannot be read
   public static void read(Tables tables, Consumer<StoredItem> items) {
     new StoreReader(tables, items).run();
   }
@@ -259,7 +259,7 @@ public final class StoreReader {
     entries.read(queue.id);
   }
 
-  /// Reads the entries of one queue after the other.
+  /// Reads the entries of one queue at a time, reusing the same cursors.
   private final class Entries implements AutoCloseable {
     private final Cursor entries = cursor(Keys.ENTRY);
     private final Cursor released = cursor(Keys.RELEASED);

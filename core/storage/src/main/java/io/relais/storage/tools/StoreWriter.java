@@ -34,10 +34,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Fills empty tables with items, in the order in which [StoreReader] reads them. Counts,
-/// references and the schedule follow from the items and are added here. No state can be opened on
-/// the tables before [#finish].
+/// references and the schedule are derived from the items. A state cannot be opened on the tables
+/// until [#finish] has completed.
 ///
-/// Owner: one thread. Limits: a batch of [#BATCH_BYTES] besides what [PoolReferences] needs.
+/// Owner: one thread. Limits: a batch of [#BATCH_BYTES], in addition to what [PoolReferences]
+/// needs.
 public final class StoreWriter {
   private static final int BATCH_BYTES = 1 << 20;
 
@@ -48,25 +49,26 @@ public final class StoreWriter {
   private final ByteWriter key = new ByteWriter(256);
   private final ByteWriter value = new ByteWriter(4096);
   private StoredItem.@Nullable Header header;
-  private StoredItem.@Nullable QueueBounds queue; // that entries now belong to
-  private @Nullable StreamState stream; // that recorded messages now belong to
+  private StoredItem.@Nullable QueueBounds queue; // receives the next entries
+  private @Nullable StreamState stream; // receives the next recorded messages
   private boolean isGroup;
   private long after; // the sequence of the last entry
   private int queueCount;
   private long queueBytes;
-  private long numbered; // above the last number of the header
+  private long numbered; // last assigned number; starts at the header's value
   private long queuedCount;
   private long bytes;
   private int retainedCount;
   private long retainedBytes;
   private int delayedCount;
 
-  /// @param tables empty; written to in batches
+  /// @param tables empty tables, which are filled in batches
   public StoreWriter(Tables tables) {
     this.tables = tables;
   }
 
-  /// @throws InvalidItemException with a message for people. Nothing of the item was written then
+  /// @throws InvalidItemException with a message for the user. In that case, nothing of the item
+  ///   has been written
   public void put(StoredItem item) throws InvalidItemException {
     if ((header == null) != (item instanceof StoredItem.Header)) {
       throw new InvalidItemException(
@@ -117,9 +119,9 @@ public final class StoreWriter {
     pending.clear();
   }
 
-  /// Puts [#value] at [#key].
+  /// Writes [#value] under the key `at`, and fails if the key already exists.
   ///
-  /// @param label names the record in the message if it exists already
+  /// @param label names the record in the error message
   private void putOnce(ByteWriter at, String label) throws InvalidItemException {
     byte[] bytes = at.copy();
     if (pending.contains(ByteBuffer.wrap(bytes)) || tables.get(bytes) != null) {
@@ -270,7 +272,7 @@ public final class StoreWriter {
     queue = null;
     long first = isGroup ? SharedQueue.FIRST_SEQUENCE : 0;
     if (ended == null || ended.head() == first && ended.next() == first) {
-      return; // nothing ever stood in it
+      return; // the queue never had an entry
     }
     Queues.encode(value.clear(), ended.head(), ended.next(), queueCount, queueBytes);
     writes.put(Keys.number(key, Keys.QUEUE, ended.queue()), value);
@@ -332,7 +334,7 @@ public final class StoreWriter {
     return stored;
   }
 
-  // ---- messages at topics and times
+  // ---- retained and delayed messages
 
   private void retained(StoredItem.Retained r) throws InvalidItemException {
     Message message =
@@ -434,7 +436,7 @@ public final class StoreWriter {
 
   /// Counts the references, and completes the state on disk.
   ///
-  /// @throws InvalidItemException if there was no header, or a message that nobody refers to
+  /// @throws InvalidItemException if there was no header, or a pooled message is never referenced
   public void finish() throws InvalidItemException {
     if (header == null) {
       throw new InvalidItemException("the input is empty; the first line must be the header");
@@ -442,9 +444,8 @@ public final class StoreWriter {
     endQueue();
     flush(false);
     countReferences();
-    // Written twice. The second batch says that the first one was synced, so the check of the log
-    // can tell a
-    // damaged first batch from one that was never written.
+    // Write the metadata twice. The second batch records that the first one was synced, so that the
+    // log check can distinguish a damaged first batch from one that was never written.
     for (long synced : new long[] {0, header().position()}) {
       writes.head(meta(synced).numbers());
       flush(true);

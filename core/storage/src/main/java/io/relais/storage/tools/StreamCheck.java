@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Checks that the blocks of each stream have all of its offsets, and nothing else.
+/// Checks that the blocks of each stream cover exactly the stream's offsets.
 ///
 /// Owner: one thread, while nothing is written.
 final class StreamCheck {

@@ -6,7 +6,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The parts of Relais that can have their own level. A package comes before the one around it.
+/// The parts of Relais that can have their own log level. The first match wins, so a subpackage is
+/// listed before its parent package.
 enum Component {
   LISTENERS("broker.listener"),
   ACCESS("broker.access"),

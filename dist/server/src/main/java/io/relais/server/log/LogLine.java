@@ -13,11 +13,12 @@ import java.util.Locale;
 import java.util.Objects;
 import tools.jackson.databind.node.ObjectNode;
 
-/// One event as one line: time with its offset, level, short logger, message. Control characters of
-/// the message are escaped, so that no client can write lines of its own into the log; only stack
-/// traces take more lines, indented. As JSON, they do not.
+/// Formats each log event as one line: time with UTC offset, level, short logger name and message.
+/// Control characters in the message are escaped, so that clients cannot inject lines into the log.
+/// In text format, a stack trace takes additional, indented lines. In JSON format, it stays on the
+/// same line.
 ///
-/// Owner: none; the appender calls it under its lock.
+/// Owner: none; the appender calls this class under its lock.
 final class LogLine extends LayoutBase<ILoggingEvent> {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss.SSSXXX").withZone(ZoneId.systemDefault());

@@ -15,14 +15,15 @@ import java.util.List;
 import java.util.Objects;
 import org.slf4j.LoggerFactory;
 
-/// Sets Logback up without files: one line per event on standard error, from [LogLevel#INFO] on.
-/// Logback finds it as a service, so that nothing searches the class path for files at start. Who
-/// wants another set-up gives the JVM `-Dlogback.configurationFile=FILE`.
+/// Configures Logback without a configuration file: one line per event on standard error, at
+/// [LogLevel#INFO] and above. Logback loads this class as a service, which avoids a search of the
+/// class path for configuration files at startup. To use another configuration, start the JVM with
+/// `-Dlogback.configurationFile=FILE`.
 ///
 /// Owner: Logback calls it once, before the first event.
 public final class StderrLog extends ContextAwareBase implements Configurator {
-  /// gRPC logs to the JDK, past this log. The JDK keeps a level only as long as somebody has the
-  /// logger.
+  /// gRPC logs through `java.util.logging`, bypassing Logback. The JDK keeps a logger's level only
+  /// while the logger is referenced, which is why this field exists.
   private static final java.util.logging.Logger GRPC =
       java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty");
 
@@ -52,21 +53,21 @@ public final class StderrLog extends ContextAwareBase implements Configurator {
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.INFO);
     root.addAppender(appender);
-    // Netty says at debug which of its tricks work here, thousands of lines that nobody asked for
-    // with log.level: debug.
+    // At debug level, Netty logs thousands of lines about the platform features that it detects,
+    // which users of log.level: debug do not want.
     context.getLogger("io.netty").setLevel(Level.INFO);
-    // It warns of a machine without a MAC address, which it needs only to name its channels.
+    // Netty warns if the machine has no MAC address, which it needs only for channel IDs.
     context.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
-    // Ratis tells of each step of an election, and of each try to reach a node that is away. Relais
-    // says who leads.
+    // Ratis logs every step of an election, and every attempt to reach an offline node. Relais logs
+    // the leader itself.
     context.getLogger("org.apache.ratis").setLevel(Level.ERROR);
     setClientLevel(context, Level.OFF);
     GRPC.setLevel(java.util.logging.Level.SEVERE);
-    POSTGRESQL.setLevel(java.util.logging.Level.OFF); // Relais reports its failures itself
+    POSTGRESQL.setLevel(java.util.logging.Level.OFF); // Relais itself reports the driver's failures
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
   }
 
-  /// Sets the format and the levels.
+  /// Applies the configured log format and levels.
   public static void follow(LogConfiguration configuration) {
     LINE.setFormat(configuration.format());
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
@@ -80,7 +81,7 @@ public final class StderrLog extends ContextAwareBase implements Configurator {
       }
       for (Component component : Component.values()) {
         if (hasOwnFile() && component.level(configuration.levels()) == null) {
-          continue; // the levels of that file stay
+          continue; // keep the levels from the user's Logback file
         }
         LogLevel level =
             Objects.requireNonNullElse(
@@ -92,7 +93,8 @@ public final class StderrLog extends ContextAwareBase implements Configurator {
     }
   }
 
-  /// These libraries log each attempt to connect. Relais reports their failures itself.
+  /// Sets the log level of the connectors' client libraries. They log every connection attempt, and
+  /// Relais reports their failures itself.
   private static void setClientLevel(LoggerContext context, Level level) {
     for (String library :
         List.of("org.apache.kafka", "com.rabbitmq", "redis.clients", "org.mariadb")) {

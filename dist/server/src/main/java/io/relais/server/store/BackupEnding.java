@@ -6,14 +6,14 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Arrays;
 
-/// Passes a backup on, and tells whether it has come to its end.
+/// An output stream that forwards a backup and can check afterwards that the backup was complete.
 ///
 /// Owner: the thread that writes.
 public final class BackupEnding extends OutputStream {
   private static final byte[] SIGNATURE = {'P', 'K', 5, 6};
 
   private final OutputStream to;
-  private final byte[] last = new byte[22]; // the last record of a zip file
+  private final byte[] last = new byte[22]; // a zip file's end-of-central-directory record
 
   public BackupEnding(OutputStream to) {
     this.to = to;
@@ -38,7 +38,7 @@ public final class BackupEnding extends OutputStream {
     }
   }
 
-  /// A stream that writes here what is read from it.
+  /// Returns an input stream that copies everything read from `from` to this stream.
   InputStream reading(InputStream from) {
     return new InputStream() {
       @Override

@@ -15,11 +15,12 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// `relais cluster recover`, see [Recovery].
+/// Implements `relais cluster recover`; see [Recovery].
 public final class ClusterRecovery {
   private static final long CACHE_BYTES = 32 << 20;
 
-  /// @param others the nodes that must join with empty directories; null: it is a single node now
+  /// @param others the nodes that must rejoin with empty data directories, or null if the node is
+  ///   now a single node
   /// @param lastEntry see [Recovery.Result]
   public record Recovered(
       String node,
@@ -31,8 +32,9 @@ public final class ClusterRecovery {
 
   private ClusterRecovery() {}
 
-  /// @param configuration says who continues; null: the same node with the same members
-  /// @throws IOException with a sentence
+  /// @param configuration names the node and the cluster members that continue with the data, or
+  ///   null to keep the same node and members
+  /// @throws IOException with a message for the user
   public static Recovered run(Path path, @Nullable Configuration configuration, Set<Long> skipped)
       throws IOException {
     Recovery.Result result;

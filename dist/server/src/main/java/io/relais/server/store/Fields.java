@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The fields of a JSON object, each asked for by name and form; [#end] refuses those that nobody
-/// asked for.
+/// Reads the fields of a JSON object by name and expected type. [#end] then rejects any field that
+/// was not requested.
 ///
 /// Owner: one thread.
 final class Fields {
@@ -18,13 +18,14 @@ final class Fields {
   private final String path;
   private final Set<String> asked = new HashSet<>();
 
-  /// @param path before the names of the fields in sentences, with a dot; empty: the line itself
+  /// @param path the prefix of field names in error messages, ending in a dot, or an empty string
+  ///   for the top-level object
   Fields(ObjectNode object, String path) {
     this.object = object;
     this.path = path;
   }
 
-  /// @return null where it is missing or null
+  /// @return null if the field is missing or is JSON `null`
   private @Nullable JsonNode get(String name) {
     asked.add(name);
     JsonNode field = object.get(name);
@@ -62,7 +63,7 @@ final class Fields {
     return text;
   }
 
-  /// @return false where it is missing
+  /// @return false if the field is missing
   boolean is(String name) throws InvalidItemException {
     JsonNode field = get(name);
     if (field != null && !field.isBoolean()) {
@@ -101,12 +102,12 @@ final class Fields {
         && field.intValue() <= max;
   }
 
-  /// @return 0 where it is missing
+  /// @return 0 if the field is missing
   int smallOr(String name, int max) throws InvalidItemException {
     return has(name) ? small(name, 0, max) : 0;
   }
 
-  /// @return empty where it is missing
+  /// @return an empty list if the field is missing
   List<Integer> smalls(String name, int max) throws InvalidItemException {
     List<Integer> numbers = new ArrayList<>();
     for (JsonNode element : elements(name)) {
@@ -118,7 +119,7 @@ final class Fields {
     return numbers;
   }
 
-  /// @return empty where it is missing
+  /// @return an empty list if the field is missing
   List<String> texts(String name) throws InvalidItemException {
     List<String> strings = new ArrayList<>();
     for (JsonNode element : elements(name)) {
@@ -154,7 +155,7 @@ final class Fields {
     return new Fields(inner, path + name + ".");
   }
 
-  /// @return empty where it is missing
+  /// @return an empty list if the field is missing
   List<Fields> objects(String name) throws InvalidItemException {
     List<Fields> all = new ArrayList<>();
     for (JsonNode element : elements(name)) {
@@ -166,7 +167,7 @@ final class Fields {
     return all;
   }
 
-  /// @throws InvalidItemException naming a field that nobody asked for
+  /// @throws InvalidItemException if the object has a field that was never requested
   void end() throws InvalidItemException {
     for (String name : object.propertyNames()) {
       if (!asked.contains(name)) {

@@ -28,10 +28,11 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// One [StoredItem] as one line of JSON: an object whose `type` says which. docs/store.md has the
-/// fields of each. Limits: [#LINE_MAX] characters.
+/// Converts a [StoredItem] to and from one line of JSON: an object whose `type` field gives the
+/// kind of item. docs/store.md lists the fields of each kind. Limits: [#LINE_MAX] characters per
+/// line.
 public final class ItemLine {
-  /// Of a line; the largest payload in base64 and what is around it.
+  /// The maximum length of a line: enough for the largest payload in Base64, plus the other fields.
   public static final int LINE_MAX = 512 << 20;
 
   private static final JsonMapper JSON =
@@ -48,7 +49,7 @@ public final class ItemLine {
 
   // ---- writing
 
-  /// @param version of Relais, for the header
+  /// @param version the Relais version, which is written to the header
   public static String write(StoredItem item, String version) {
     ObjectNode to = JSON.createObjectNode();
     switch (item) {
@@ -240,7 +241,7 @@ public final class ItemLine {
 
   // ---- reading
 
-  /// @throws InvalidItemException with a sentence: what is wrong, and what would be right
+  /// @throws InvalidItemException with a message that says what is wrong and what is expected
   public static StoredItem read(String line) throws InvalidItemException {
     JsonNode parsed;
     try {
@@ -468,7 +469,8 @@ public final class ItemLine {
         from.textOrNull("publisher"));
   }
 
-  /// The broker trusts the properties of a stored message, and sends them as they are.
+  /// Decodes and validates MQTT properties. Validation is needed because the broker trusts the
+  /// properties of a stored message and sends them unchecked.
   private static byte[] properties(String text) throws InvalidItemException {
     byte[] encoded = base64(text, "encodedProperties");
     try {

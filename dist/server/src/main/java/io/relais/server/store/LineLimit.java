@@ -3,7 +3,8 @@ package io.relais.server.store;
 import java.io.IOException;
 import java.io.Reader;
 
-/// Stops at a line that is too long, before whoever collects it runs out of memory.
+/// A reader that fails at a line that is too long, before the caller that buffers the line runs out
+/// of memory.
 ///
 /// Owner: one thread.
 final class LineLimit extends Reader {
@@ -17,7 +18,7 @@ final class LineLimit extends Reader {
 
   private final Reader from;
   private final long charsMax;
-  private long chars; // since the last end of a line
+  private long chars; // since the last line break
 
   LineLimit(Reader from, long charsMax) {
     this.from = from;

@@ -8,14 +8,15 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// A new password for an account of the dashboard, which waits in a data directory for its node.
+/// A request to reset the password of a dashboard account. The request is a file in the data
+/// directory, where it waits until the node picks it up.
 public final class PasswordReset {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final String password = Accounts.randomPassword();
   private final Path request;
 
-  /// @throws IOException with a sentence
+  /// @throws IOException with a message for the user
   public PasswordReset(Path data, String account) throws IOException {
     request = PasswordResets.request(data, account, password);
   }
@@ -24,8 +25,8 @@ public final class PasswordReset {
     return password;
   }
 
-  /// @return whether the node has taken it in this time
-  /// @throws IOException if it has refused it
+  /// @return whether the node has processed the request within the timeout
+  /// @throws IOException if the node has refused the request
   public boolean await(Duration timeout) throws IOException, InterruptedException {
     long startNanos = System.nanoTime();
     while (Files.exists(request) && System.nanoTime() - startNanos < timeout.toNanos()) {

@@ -36,18 +36,18 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Data directories that no node uses: verified, written out as lines of JSON, and made of such.
-/// Each call holds the directory as long as it works.
+/// Offline operations on a data directory: check it, restore it from a backup, and export or import
+/// it as JSON lines. Each call locks the directory while it runs.
 public final class StoreFiles {
   private static final long CACHE_BYTES = 32 << 20;
 
   private StoreFiles() {}
 
-  /// @param where a file with its place, or a record
-  /// @param what is wrong with it
+  /// @param where names a file and a position in it, or a record
+  /// @param what a description of the problem
   public record Damage(String where, String what) {}
 
-  /// What a store holds; its fields are those of [StoreCheck.Report].
+  /// A summary of a store's contents. The fields correspond to those of [StoreCheck.Report].
   public record Contents(
       int format,
       long position,
@@ -67,12 +67,13 @@ public final class StoreFiles {
   public enum HistoryCheck {
     NONE,
     CHECKED,
-    /// The slim archive has no history, and so cannot read one.
+    /// The slim distribution does not include the history plugin, so it cannot check the history.
     SKIPPED
   }
 
-  /// @param damages those of the history, and the first [StoreCheck#DAMAGES_MAX] of the store
-  /// @param damageCount of all
+  /// @param damages the problems in the history, followed by the first [StoreCheck#DAMAGES_MAX]
+  ///   problems in the store
+  /// @param damageCount the total number of problems
   public record Checked(
       Contents contents, HistoryCheck history, List<Damage> damages, int damageCount) {
     public boolean isSound() {
@@ -82,7 +83,7 @@ public final class StoreFiles {
 
   /// Verifies all files and records.
   ///
-  /// @throws IOException with a sentence, if there is no store, or somebody uses it
+  /// @throws IOException with a message for the user, if there is no store or it is in use
   public static Checked check(Path path) throws IOException {
     try (var held = DataDirectory.openExisting(path, new RocksEngine())) {
       StoreCheck.Report report = StoreCheck.check(held);
@@ -133,20 +134,22 @@ public final class StoreFiles {
         report.diskBytes());
   }
 
-  /// Fills a directory that is empty or missing with a backup, and verifies it.
+  /// Restores a backup into an empty or missing directory, and verifies the result.
   ///
-  /// @throws IOException with a sentence; nothing is there then
+  /// @throws IOException with a message for the user. Nothing is restored in that case
   public static Checked restore(Path file, Path into) throws IOException {
     return restore(file, into, List.of(), null).checked();
   }
 
-  /// @param hasAllKeys whether the new directory has the keys for all its secrets
-  /// @param missing the secrets that a person has to enter again otherwise
-  /// @param hasPassphrase whether the backup has its keys under one
+  /// @param hasAllKeys whether the new directory has the encryption keys for all its secrets
+  /// @param missing the secrets whose keys are missing, which a user must enter again
+  /// @param hasPassphrase whether the backup contains encryption keys that are protected by a
+  ///   passphrase
   public record Restored(
       Checked checked, boolean hasAllKeys, List<String> missing, boolean hasPassphrase) {}
 
-  /// Also gives the directory the keys for its secrets: these, and those under the passphrase.
+  /// Like [#restore(Path, Path)], but also installs the encryption keys for the secrets: the
+  /// `given` keys, and the keys in the backup that `passphrase` decrypts.
   public static Restored restore(
       Path file, Path into, List<String> given, @Nullable String passphrase) throws IOException {
     return restore(Files.newInputStream(file), into, given, passphrase, false);
@@ -209,15 +212,16 @@ public final class StoreFiles {
         secrets.keys() != null);
   }
 
-  /// Whether a node has made a key for its secrets here, which an export does not have.
+  /// Whether a node has generated an encryption key for its secrets in this directory. An export
+  /// does not include that key.
   public static boolean hasSecretKey(Path path) {
     return Files.exists(path.resolve(DataDirectory.SECRET_KEY));
   }
 
-  /// Writes everything as lines of JSON; nothing if the store cannot be opened.
+  /// Writes the store's contents as JSON lines. Writes nothing if the store cannot be opened.
   ///
-  /// @param version of Relais, for the header
-  /// @throws IOException with a sentence, if there is no store, it is damaged, or somebody uses it
+  /// @param version the Relais version, which is written to the header
+  /// @throws IOException with a message for the user, if the store is missing, damaged or in use
   public static void export(Path path, Writer to, String version) throws IOException {
     try (var held = DataDirectory.openExisting(path, new RocksEngine())) {
       List<TableEngine.Damage> damages = held.engine().checkLog(held.state());
@@ -245,14 +249,14 @@ public final class StoreFiles {
     }
   }
 
-  /// Fills a directory that is empty or missing, with all lines or none.
+  /// Imports JSON lines into an empty or missing directory. Either all lines are imported, or none.
   ///
-  /// @param name of the lines, for sentences
-  /// @throws IOException with a sentence that names the line, what is wrong there and what would be
-  ///   right
+  /// @param name the name of the input, for error messages
+  /// @throws IOException with a message that names the line, and says what is wrong and what is
+  ///   expected
   public static Contents importLines(Path path, BufferedReader lines, String name)
       throws IOException {
-    // Reading a line and its JSON takes up to six bytes for each character.
+    // Reading a line and parsing its JSON takes up to six bytes per character.
     long charsMax = Math.min(ItemLine.LINE_MAX, Runtime.getRuntime().maxMemory() / 6);
     var bounded = new BufferedReader(new LineLimit(lines, charsMax));
     try (StoreImport to = StoreImport.into(path, new RocksEngine())) {

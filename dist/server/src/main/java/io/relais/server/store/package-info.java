@@ -1,4 +1,4 @@
-/// What a store holds, as lines of JSON.
+/// Offline tools for a store, such as export and import of its contents as JSON lines.
 @NullMarked
 package io.relais.server.store;
 

@@ -67,7 +67,7 @@ class KnownKeyTest {
     assertThat(SCHEMA.problemWithSetting("limits.queue-bytes")).isNull();
   }
 
-  /// A new key is for administrators alone, until its definition says otherwise.
+  /// Only administrators can change a new setting, unless its definition says otherwise.
   @Test
   void a_bounded_key_sets_limits_only_and_nobody_what_is_the_files() {
     Map<SetBy, List<String>> keys =

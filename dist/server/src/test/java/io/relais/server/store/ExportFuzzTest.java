@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// An input is an export. If the import accepts it, a node must be able to open the store and to
-/// read the properties of its messages, and an export of that store must be accepted too.
+/// Fuzzes the store import. Each input is an export. If the import accepts the input, a node must
+/// be able to open the store and read the properties of its messages, and an export of that store
+/// must be accepted too.
 class ExportFuzzTest implements FuzzTarget {
   private static final Pattern PROPERTIES = Pattern.compile("\"encodedProperties\":\"([^\"]*)\"");
   private static final String HEADER =
@@ -24,7 +25,8 @@ class ExportFuzzTest implements FuzzTarget {
       {"type":"header","format":6,"position":9,"logTimeMillis":1000,"wallMillis":2000,"lastNumber":9}
       """;
 
-  /// Several small stores, because few changes leave a large one sound.
+  /// The seeds are several small stores, because most mutations would make a large store
+  /// inconsistent.
   private static final List<String> STORES =
       List.of(
           """

@@ -7,7 +7,8 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What [StoreImport] does, on the heap. It is in this package to reach [StoreWriter].
+/// Like [StoreImport], but imports into tables on the heap. This class is in this package so that
+/// it can access [StoreWriter].
 ///
 /// Owner: one thread.
 public final class HeapImport {
@@ -20,7 +21,7 @@ public final class HeapImport {
 
   /// Checks the store, and opens it as a node would.
   ///
-  /// @return its items
+  /// @return the items in the store
   public List<StoredItem> finish() throws InvalidItemException {
     writer.finish();
     StoreCheck.Report report = StoreCheck.check(tables);

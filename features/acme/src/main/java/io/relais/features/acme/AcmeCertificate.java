@@ -29,16 +29,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps a current certificate in the store, and a copy of it in the file that listeners watch.
-/// Nodes with the same authority, domains and key type share one.
+/// Nodes with the same CA, domains and key type share one certificate.
 ///
-/// Owner: the thread `relais-acme`. Any thread may ask for the [#problem].
+/// Owner: the `relais-acme` thread. Any thread may call [#problem].
 final class AcmeCertificate implements Worker.Task {
   private static final Logger LOG = LoggerFactory.getLogger(AcmeCertificate.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private static final int PROBLEM_CHARS_MAX = 1_000;
 
-  /// For the requests and hooks of one step, without `dns-wait`. Then another node takes over.
+  /// The time allowed for the requests and hooks of one step, not counting `dns-wait`. After that,
+  /// another node may take over.
   private static final Duration STEP_MAX = Duration.ofMinutes(9);
 
   private static final Duration SLOW = Duration.ofMinutes(30);
@@ -54,10 +55,10 @@ final class AcmeCertificate implements Worker.Task {
   private final String id;
   private final Attempts attempts;
   private final Ordering ordering;
-  private boolean hasAsked; // for advice, since the start
+  private boolean hasAsked; // whether renewal advice was requested since startup
   private volatile @Nullable String problemHere;
 
-  /// Writes the file, so listeners can open.
+  /// Also writes the certificate file, so that listeners can open.
   AcmeCertificate(
       AcmeDocuments documents,
       AcmeConfiguration settings,
@@ -107,13 +108,13 @@ final class AcmeCertificate implements Worker.Task {
       documents.uses.put(documents.store.node(), id);
     }
     if (current() == null) {
-      documents.secrets.prepare(); // another node may have the key that decrypts it
+      documents.secrets.prepare(); // another node may have the key that decrypts the certificate
     }
     Attempts.Attempt attempt =
         isDue() || wantsAdvice()
             ? attempts.begin(STEP_MAX.plus(settings.dnsWait()), documents.requests.get(id))
             : null;
-    // Another node may just have finished, so this looks again.
+    // Check again, because another node may have just finished.
     if (attempt != null && isDue()) {
       renew(attempt);
     } else if (attempt != null) {
@@ -197,7 +198,8 @@ final class AcmeCertificate implements Worker.Task {
     }
   }
 
-  /// The order goes last, so this is repeated after a crash.
+  /// Stores a new certificate. The order is deleted last, so that this step is repeated after a
+  /// crash.
   private void keep(Issued issued, Instant orderedAt, @Nullable Issued old) {
     if (!issued.equals(old)) {
       Renewal renewal =
@@ -215,8 +217,8 @@ final class AcmeCertificate implements Worker.Task {
     documents.orders.drop(id);
   }
 
-  /// Orders a certificate with a new key, or ends the pause after a failure. Any thread that may
-  /// wait.
+  /// Requests a certificate with a new private key, or ends the backoff after a failure. May be
+  /// called from any thread, and may block.
   void renewNow() {
     Issued current = current();
     Instant from = current == null || isDue() ? Instant.EPOCH : renewal(current).requestAt();
@@ -229,7 +231,7 @@ final class AcmeCertificate implements Worker.Task {
     documents.requests.put(id, attempts.last().number());
   }
 
-  /// Any thread.
+  /// May be called from any thread.
   AcmeStatus status() {
     Issued current = current();
     return new AcmeStatus(
@@ -239,7 +241,9 @@ final class AcmeCertificate implements Worker.Task {
         problem());
   }
 
-  /// After a change of the domains, the old certificate stays until the new one is there.
+  /// Writes the current certificate to the file, or a placeholder if there is neither a certificate
+  /// nor a file. After the domains have changed, the old certificate stays until the new one has
+  /// been issued.
   private void writeFile() throws IOException {
     Issued current = current();
     if (!Files.exists(file)) {
@@ -250,7 +254,7 @@ final class AcmeCertificate implements Worker.Task {
     }
   }
 
-  /// Why there is no new certificate; null: all is well.
+  /// Describes why no new certificate could be obtained, or returns null if there is no problem.
   @Nullable String problem() {
     String reason = problemHere;
     if (reason == null && isDue()) {

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
-/// What the nodes store about their certificates. Most is under the ID of a certificate, which
-/// stands for its authority, domains and key type. Its times are those of the log, so the clock of
-/// a single node does not matter.
+/// The documents that the nodes store about their certificates. Most are keyed by a certificate ID,
+/// which is derived from the CA, the domains and the key type. Their timestamps are in log time, so
+/// the clock of a single node does not matter.
 ///
 /// Owner: any thread.
 final class AcmeDocuments {
@@ -24,10 +24,10 @@ final class AcmeDocuments {
   final DocumentCollection<Ordering.Order> orders;
   final DocumentCollection<Renewal> renewals;
 
-  /// For "renew now": the number of the last attempt before it.
+  /// Pending "renew now" requests. Each value is the number of the last attempt before the request.
   final DocumentCollection<Long> requests;
 
-  /// The ID of the certificate that each node wants, by node.
+  /// The ID of the certificate that each node needs, keyed by node.
   final DocumentCollection<String> uses;
 
   AcmeDocuments(DocumentStore store, Secrets secrets) {
@@ -55,15 +55,16 @@ final class AcmeDocuments {
     return Instant.ofEpochMilli(store.logTimeMillis());
   }
 
-  /// Converts a stored time for users.
+  /// Converts a stored log time to calendar time, for display.
   Instant toCalendarTime(Instant logTime) {
     return store.toInstant(logTime.toEpochMilli());
   }
 
-  /// A key that was replaced after a leak must not come back with the old settings.
+  /// Deletes the documents of certificates that no node uses. Otherwise, reverting to old settings
+  /// could bring back a private key that was replaced after a leak.
   void dropUnused(Set<String> otherNodes) {
     if (!store.hasFormat(FOURTH)) {
-      return; // a node of 1.0.0 does not say what it uses
+      return; // a 1.0.0 node does not record which certificate it uses
     }
     uses.dropAll(
         uses.ids().stream()

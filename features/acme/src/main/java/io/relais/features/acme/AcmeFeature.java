@@ -35,7 +35,7 @@ import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Gets and renews the certificate of the section `acme`.
+/// Obtains and renews the certificate that is configured in the `acme` section.
 ///
 /// Owner: the thread that starts and stops the node.
 public final class AcmeFeature implements Feature, EntryTester {
@@ -62,7 +62,8 @@ public final class AcmeFeature implements Feature, EntryTester {
   private AcmeFeature(FeatureContext context) throws IOException {
     this.context = context;
     AcmeConfiguration settings = context.configuration().acme();
-    // Also without the section, so that the keys of an earlier one get encrypted.
+    // Created even without an acme section, so that private keys left from an earlier configuration
+    // get encrypted.
     var documents = new AcmeDocuments(context.documents(), context.secrets());
     certificate = settings == null ? null : open(settings, documents);
     context.routes(this::addRoutes);
@@ -85,7 +86,7 @@ public final class AcmeFeature implements Feature, EntryTester {
             api.questions()::others,
             context.clock());
     if (context.isIsolated()) {
-      return opened; // it serves the certificate that it has
+      return opened; // an isolated node only serves its existing certificate
     }
     Worker renewal = Worker.virtual("acme", opened);
     closers.add(() -> renewal.closeAndWait(CLOSE_MAX));

@@ -21,11 +21,11 @@ import org.shredzone.acme4j.connector.DefaultConnection;
 import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.provider.GenericAcmeProvider;
 
-/// A session of acme4j that keeps the head of the last answer. The library turns `Retry-After` into
-/// a time of the authority's clock, and drops it for most errors.
+/// An acme4j session that keeps the status and headers of the last response. This is needed because
+/// the library converts `Retry-After` to a time on the CA's clock, and discards it for most errors.
 ///
-/// Owner: the thread of one request to the [Authority]. Any thread may read the answer and close
-/// it.
+/// Owner: the thread of one [Authority] request. Any thread may read the response and close the
+/// session.
 final class AcmeSession extends GenericAcmeProvider implements AutoCloseable {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(30);
 
@@ -65,12 +65,13 @@ final class AcmeSession extends GenericAcmeProvider implements AutoCloseable {
 
       @Override
       public Optional<Instant> getRetryAfter() {
-        return Optional.empty(); // the library would throw at a value that it cannot read
+        return Optional.empty(); // the library would throw on a value that it cannot parse
       }
     };
   }
 
-  /// Whether the answer says that the request is wrong, and not that it comes at a bad time.
+  /// Whether the last response rejects the request itself, as opposed to reporting a temporary
+  /// failure.
   boolean isRefused() {
     HttpResponse<?> response = last;
     return response != null

@@ -14,12 +14,13 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Lets one node at a time order a certificate, and makes all wait after a failure. Attempts are
-/// numbered, and the store lets only one node create each number.
+/// Lets only one node at a time order a certificate, and makes all nodes back off after a failure.
+/// Attempts are numbered, and the store lets only one node create each number.
 ///
-/// Owner: the thread `relais-acme`. Any thread may ask for the [#problem].
+/// Owner: the `relais-acme` thread. Any thread may call [#problem].
 final class Attempts {
-  /// As the integration guide of Let's Encrypt has them. The last one repeats.
+  /// The backoff delays that the Let's Encrypt integration guide recommends. The last delay
+  /// repeats.
   private static final List<Duration> PAUSES =
       List.of(
           Duration.ofMinutes(1),
@@ -33,22 +34,23 @@ final class Attempts {
   private static final Duration REFILL = Duration.ofMinutes(12);
   private static final Duration ASKED_MAX = Duration.ofDays(7);
 
-  /// @param node the one that is ordering; null: the attempt has ended
-  /// @param nextAt when another may begin
-  /// @param failures how many have failed in a row
-  /// @param problem why the last of them failed
+  /// @param node the node that is ordering, or null if the attempt has ended
+  /// @param nextAt when the next attempt may begin
+  /// @param failures the number of consecutive failed attempts
+  /// @param problem why the last failed attempt failed
   record Attempt(
       long number, @Nullable String node, Instant nextAt, int failures, @Nullable String problem) {}
 
   private final DocumentCollection<Attempt> stored;
-  private final DocumentCollection<Instant> earliest; // not even a restart ends this pause
+  private final DocumentCollection<Instant> earliest; // end of a backoff that survives restarts
   private final InstantSource clock;
   private final String node;
   private final String prefix;
   private final String namesId;
   private final long lastBeforeStart;
 
-  /// @param namesId stands for the authority and the domains, by which it counts its limits
+  /// @param namesId identifies the CA and the set of domains, which is the scope of the CA's rate
+  ///   limits
   Attempts(DocumentStore store, String certificateId, String namesId, InstantSource clock) {
     this.namesId = namesId;
     this.earliest = new DocumentCollection<>(store, "acme-pauses", Instant.class);
@@ -69,7 +71,8 @@ final class Attempts {
     return last == null ? new Attempt(0, null, Instant.EPOCH, 0, null) : last;
   }
 
-  /// A problem from before the start does not count, because the settings may have changed.
+  /// Returns the current problem, or null. A failure from before this node started is ignored,
+  /// because the settings may have changed.
   @Nullable String problem() {
     Attempt last = last();
     if (mustWait()) {
@@ -83,11 +86,12 @@ final class Attempts {
     return clock.instant().isBefore(requireNonNullElse(earliest.get(namesId), Instant.EPOCH));
   }
 
-  /// A restart ends the pause, because it usually follows a repair.
+  /// Starts an attempt. A restart ends the backoff, because a restart usually follows a fix.
   ///
-  /// @param timeout when other nodes may take over
-  /// @param requestedAfter an operator ends the pause after the attempt with this number
-  /// @return null if it is too early, or another node is first
+  /// @param timeout the time after which other nodes may take over
+  /// @param requestedAfter the number of the attempt whose backoff an operator has asked to end, or
+  ///   null
+  /// @return null if it is too early, or another node has started an attempt first
   @Nullable Attempt begin(Duration timeout, @Nullable Long requestedAfter) {
     Attempt last = last();
     Instant now = clock.instant();
@@ -98,7 +102,7 @@ final class Attempts {
       return null;
     }
     var attempt = new Attempt(last.number + 1, node, now.plus(timeout), last.failures, problem());
-    // A node that was far behind may create a number that was dropped already.
+    // A node that was far behind may create a number that has already been deleted.
     if (!stored.create(id(attempt.number), attempt) || last().number != attempt.number) {
       return null;
     }
@@ -110,16 +114,17 @@ final class Attempts {
     stored.put(id(attempt.number), new Attempt(attempt.number, null, clock.instant(), 0, null));
   }
 
-  /// The order goes on after a pause.
+  /// Ends an attempt whose order is still in progress. The next attempt continues the order after
+  /// `pause`.
   void paused(Attempt attempt, Duration pause) {
     stored.put(
         id(attempt.number),
         new Attempt(attempt.number, null, after(pause), attempt.failures, attempt.problem));
   }
 
-  /// @param retryAfter the pause that the authority wants
-  /// @param maxBackoff of its own pauses, so that a certificate with a short life gets enough
-  ///   attempts
+  /// @param retryAfter the delay that the CA has requested
+  /// @param maxBackoff the upper limit for the node's own backoff, so that a short-lived
+  ///   certificate gets enough attempts
   void failed(Attempt attempt, String reason, Duration retryAfter, Duration maxBackoff) {
     Duration usual =
         Collections.min(

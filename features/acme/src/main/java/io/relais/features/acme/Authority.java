@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
 
 /// Sends the requests of an [Issuer] to an ACME server.
 ///
-/// Owner: the thread `relais-acme`.
+/// Owner: the `relais-acme` thread.
 final class Authority implements Issuer {
   private static final Logger LOG = LoggerFactory.getLogger(Authority.class);
   private static final Duration REQUEST_MAX = Duration.ofMinutes(1);
@@ -62,18 +62,20 @@ final class Authority implements Issuer {
   private final SSLContext tls;
   private final Solver solver;
 
-  // These save requests. A failure clears them, because the authority may have lost its data.
+  // These caches avoid repeated requests. A failure clears them, because the CA may have lost its
+  // data.
   private final Map<PublicKey, URL> accounts = new ConcurrentHashMap<>();
   private final Set<String> validated = ConcurrentHashMap.newKeySet();
 
-  /// @param tls for the connections to it
+  /// @param tls the TLS context for connections to the CA
   Authority(AcmeConfiguration settings, SSLContext tls, Solver solver) {
     this.settings = settings;
     this.tls = tls;
     this.solver = solver;
   }
 
-  /// On another thread, because the library would wait for the body of an answer forever.
+  /// Runs a request on another thread with a timeout, because the library would wait forever for a
+  /// response body.
   private <T> T send(Request<T> request) throws Failure, InterruptedException {
     try (var acme = new AcmeSession(settings.directory(), tls)) {
       var task = new FutureTask<>(() -> request.run(acme));
@@ -101,7 +103,8 @@ final class Authority implements Issuer {
     return send(acme -> newOrder(acme, login(acme, account), replaces).getLocation().toString());
   }
 
-  /// An order that names the old certificate is free of Let's Encrypt's limits.
+  /// Creates an order. An order that references the old certificate is exempt from Let's Encrypt's
+  /// rate limits.
   private Order newOrder(AcmeSession acme, Login login, @Nullable X509Certificate replaces)
       throws AcmeException {
     if (replaces != null && acme.session.resourceUrlOptional(Resource.RENEWAL_INFO).isPresent()) {
@@ -157,7 +160,8 @@ final class Authority implements Issuer {
     }
   }
 
-  /// What the authorizations need that are not valid. An authority may list them in any order.
+  /// Returns the state of each authorization that is not valid yet. They are sorted, because a CA
+  /// may list them in any order.
   private Stream<OrderState> open(AcmeSession acme, Order order) {
     return order.getAuthorizations().stream()
         .sorted(Comparator.comparing(authorization -> authorization.getLocation().toString()))
@@ -181,7 +185,8 @@ final class Authority implements Issuer {
     if (challenge == null) {
       return new Invalid("the CA does not offer %s for %s".formatted(solver.type(), domain));
     }
-    // Caddy and step-ca leave a failed challenge pending. One that is processing is tried again.
+    // Caddy and step-ca leave a failed challenge pending. A challenge that is still processing will
+    // be retried.
     if (authorization.getStatus() != Status.PENDING
         || (challenge.getError().isPresent() && challenge.getStatus() != Status.PROCESSING)) {
       return new Invalid(
@@ -284,7 +289,7 @@ final class Authority implements Issuer {
       account.addEmail(settings.email());
     }
     if (settings.eabKid() != null) {
-      // The library would choose by the length of the key, but all authorities take this one.
+      // The library would choose the algorithm by key length, but all CAs accept HS256.
       account.withKeyIdentifier(settings.eabKid(), settings.eabHmacKey()).withMacAlgorithm("HS256");
     } else if (session.getMetadata().isExternalAccountRequired()) {
       throw new AccountRequired();

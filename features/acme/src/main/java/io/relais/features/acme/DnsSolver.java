@@ -12,7 +12,8 @@ import org.shredzone.acme4j.challenge.Dns01Challenge;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// DNS-01, with a program that takes the arguments of the provider `exec` of lego and Traefik.
+/// Solves DNS-01 challenges by running a hook program, which takes the same arguments as with the
+/// `exec` provider of lego and Traefik.
 ///
 /// @param delay the time for a record to reach all name servers
 record DnsSolver(Path hook, Duration delay) implements Solver {
@@ -79,7 +80,8 @@ record DnsSolver(Path hook, Duration delay) implements Solver {
     }
   }
 
-  /// The output stays out of the alarm, because it may contain the token of the DNS service.
+  /// Logs the hook's output. The output is not included in the alarm, because it may contain the
+  /// DNS provider's token.
   private static void logOutput(Process process) {
     try (InputStream output = process.getInputStream()) {
       new String(output.readNBytes(LOGGED_BYTES_MAX), UTF_8)

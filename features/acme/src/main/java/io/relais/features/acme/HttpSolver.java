@@ -10,7 +10,8 @@ import io.relais.rest.http.WebServer;
 import java.io.IOException;
 import org.shredzone.acme4j.challenge.Http01Challenge;
 
-/// HTTP-01. The answers are in the store, because the authority may ask any node.
+/// Solves HTTP-01 challenges. The challenge responses are kept in the store, because the CA's
+/// request may reach any node.
 ///
 /// Owner: any thread.
 final class HttpSolver implements Solver, WebServer.Handler {

@@ -9,15 +9,15 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 
-/// A stored certificate. Nodes of 1.0.0 read it too, and refuse unknown fields.
+/// A stored certificate. Nodes that run 1.0.0 read this record too, and they reject unknown fields.
 ///
-/// @param pem the chain and the key
+/// @param pem the certificate chain and the private key
 record Issued(String pem, Instant validFrom, Instant expiresAt) {
   Duration life() {
     return Duration.between(validFrom, expiresAt);
   }
 
-  /// When a third of its life is left.
+  /// The default renewal time, when a third of the certificate's lifetime remains.
   Instant renewAt() {
     return expiresAt.minus(life().dividedBy(3));
   }
@@ -34,6 +34,6 @@ record Issued(String pem, Instant validFrom, Instant expiresAt) {
 
   @Override
   public String toString() {
-    return "Issued[" + expiresAt + "]"; // no key in logs
+    return "Issued[" + expiresAt + "]"; // keeps the private key out of logs
   }
 }

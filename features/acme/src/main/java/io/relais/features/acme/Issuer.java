@@ -8,11 +8,13 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The requests to a certificate authority (RFC 8555). None of them waits for a change.
+/// The requests to a certificate authority (RFC 8555). None of them waits for the CA to finish
+/// processing.
 interface Issuer {
-  /// A request has failed. It may have had its effect all the same.
+  /// Thrown when a request fails. The request may still have taken effect.
   class Failure extends IOException {
-    /// What the authority has asked for; not positive: nothing.
+    /// The delay that the CA has requested before a retry. Zero or negative if it has requested
+    /// none.
     final Duration pause;
 
     Failure(String reason, Duration pause) {
@@ -21,17 +23,17 @@ interface Issuer {
     }
   }
 
-  /// The authority has no account for this key, and creates one only with external account binding.
+  /// The CA has no account for this key, and creates one only with external account binding.
   final class AccountRequired extends Failure {
     AccountRequired() {
       super("this CA requires acme.eab-kid and acme.eab-hmac-key", Duration.ZERO);
     }
   }
 
-  /// What the authority says about an order.
+  /// The state of an order, as reported by the CA.
   sealed interface OrderState {}
 
-  /// @param proof for the next domain that is not validated
+  /// @param proof the proof for the next domain that is not validated yet
   record Pending(Solver.Proof proof, Duration pause) implements OrderState {}
 
   record Ready() implements OrderState {}
@@ -42,27 +44,27 @@ interface Issuer {
 
   record Invalid(String why) implements OrderState {}
 
-  /// It has no such order for this account.
+  /// The CA does not know this order for this account.
   record Unknown(String why) implements OrderState {}
 
   record Window(Instant start, Instant end) {}
 
-  /// @param window in which to renew (RFC 9773); null: this authority does not say
-  /// @param now by its clock; null: unknown
-  /// @param pause before the next question; not positive: any
+  /// @param window the suggested renewal window (RFC 9773), or null if the CA does not provide one
+  /// @param now the current time on the CA's clock, or null if unknown
+  /// @param pause the minimum delay before polling again, if positive
   record Advice(@Nullable Window window, @Nullable Instant now, Duration pause) {}
 
-  /// @param account the issuer creates its account, or finds it again
+  /// @param account the account key. The issuer creates the account, or looks up the existing one
   /// @return the URL of the new order
   String create(KeyPair account, @Nullable X509Certificate replaces)
       throws Failure, InterruptedException;
 
-  /// Looks for an existing account, and creates none.
+  /// Whether the CA has an account for this key. Never creates an account.
   boolean hasAccount(KeyPair account) throws Failure, InterruptedException;
 
   OrderState inspect(KeyPair account, String order) throws Failure, InterruptedException;
 
-  /// Lets the authority look for the proof.
+  /// Requests that the CA verify the proof.
   void validate(KeyPair account, Solver.Proof proof) throws Failure, InterruptedException;
 
   /// Finalizes an order that is ready.

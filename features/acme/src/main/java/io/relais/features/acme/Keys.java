@@ -24,7 +24,7 @@ import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/// Makes keys, and turns keys and certificates into text.
+/// Generates key pairs, and encodes keys and certificates as strings.
 final class Keys {
   private static final int RSA_BITS = 2048;
   private static final int EC_BITS = 256;
@@ -32,7 +32,7 @@ final class Keys {
 
   private Keys() {}
 
-  /// The key of an account or an order.
+  /// The key pair of an account or an order.
   record Stored(String privateKey, String publicKey) {
     static Stored generate(KeyType type) throws GeneralSecurityException {
       KeyPair pair = Keys.generate(type);
@@ -69,7 +69,7 @@ final class Keys {
     return generator.generateKeyPair();
   }
 
-  /// The certificates, and then the key.
+  /// Encodes the certificates, followed by the private key, as PEM.
   static String pem(List<?> chain, PrivateKey key) throws IOException {
     var text = new StringWriter();
     try (var out = new JcaPEMWriter(text)) {
@@ -81,7 +81,8 @@ final class Keys {
     return text.toString();
   }
 
-  /// A certificate that nobody trusts, so that listeners can open before the real one is there.
+  /// Creates a self-signed certificate, so that listeners can open before the real one has been
+  /// issued.
   static String placeholder(Instant now) throws IOException {
     try {
       KeyPair pair = generate(KeyType.EC);

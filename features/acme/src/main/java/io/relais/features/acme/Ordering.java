@@ -24,28 +24,32 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Takes an order one step further. Whatever the authority may act on is stored first, so any node
-/// can take the next step, and no certificate is issued for a key that is lost.
+/// Advances an order by one step. Anything that the CA may act on is stored first, so that any node
+/// can take the next step, and no certificate is issued for a private key that has been lost.
 ///
-/// Owner: the thread `relais-acme`, during one of the [Attempts].
+/// Owner: the `relais-acme` thread, during one of the [Attempts].
 final class Ordering {
   private static final Logger LOG = LoggerFactory.getLogger(Ordering.class);
 
-  /// The servers of an authority may not know a new order at once.
+  /// How long an order is kept if the CA reports it as unknown. The CA's servers may not all know a
+  /// new order at once.
   private static final Duration KNOWN_AFTER = Duration.ofMinutes(10);
 
-  /// The same if giving it up may cost a certificate.
+  /// Like [#KNOWN_AFTER], but for an order that may already be signed, so that abandoning it could
+  /// waste a certificate.
   private static final Duration SIGNED_KEPT = Duration.ofDays(1);
 
   private static final Duration VALIDATION_MAX = Duration.ofHours(1);
 
-  /// Longer than the week of Let's Encrypt's limit.
+  /// The maximum age of an order. It is longer than the one-week window of Let's Encrypt's rate
+  /// limit.
   private static final Duration AGE_MAX = Duration.ofDays(8);
 
   private static final long POLL_SECONDS_MAX = 600;
 
-  /// @param proof one that may be presented
-  /// @param waitingSince when the authority was asked to validate or to sign; null: it was not
+  /// @param proof the proof that may currently be published, or null
+  /// @param waitingSince when validation or signing was requested from the CA, or null if it has
+  ///   not been requested
   record Order(
       String url,
       Keys.Stored key,
@@ -61,7 +65,8 @@ final class Ordering {
 
   record Waiting(Duration pause) implements Result {}
 
-  /// The order stays until the caller has stored the certificate.
+  /// The certificate has been issued. The order is kept until the caller has stored the
+  /// certificate.
   record Signed(Issued issued, Instant orderedAt) implements Result {}
 
   private final AcmeDocuments documents;
@@ -125,15 +130,16 @@ final class Ordering {
     if (stored == null) {
       var unused =
           documents.accounts.create(
-              name, Keys.Stored.generate(KeyType.EC)); // unless another node is first
+              name, Keys.Stored.generate(KeyType.EC)); // no effect if another node is first
     } else if (stored.isMissing()) {
       documents.accounts.put(name, Keys.Stored.generate(KeyType.EC));
     }
     return requireNonNull(documents.accounts.get(name)).pair(KeyType.EC);
   }
 
-  /// An account is stored under a hash of its `eab-kid`. After that setting has been removed, only
-  /// the authority can tell which of the stored keys is registered there.
+  /// Searches the stored account keys for one that the CA knows. An account is stored under a hash
+  /// of its `eab-kid`, so after that setting has been removed, only the CA can tell which key is
+  /// registered.
   private Optional<KeyPair> adoptStoredAccount()
       throws IOException, GeneralSecurityException, InterruptedException {
     for (Keys.Stored stored : documents.accounts.all().values()) {
@@ -188,7 +194,8 @@ final class Ordering {
     return poll(save(order, pending.proof(), documents.now()), pending.pause());
   }
 
-  /// The longer it takes, the less often it asks.
+  /// Returns the delay until the next poll. The delay grows with the time that the order has
+  /// already been waiting.
   private Waiting poll(Order order, Duration retryAfter) {
     Duration waited =
         Duration.between(requireNonNullElse(order.waitingSince, order.createdAt), documents.now());
@@ -199,7 +206,8 @@ final class Ordering {
   private Signed signed(Order order, List<X509Certificate> chain)
       throws IOException, GeneralSecurityException {
     String pem = Keys.pem(chain, order.key.pair(settings.keyType()).getPrivate());
-    // A certificate that listeners refuse would stop the next start of every node.
+    // Validate the certificate now. One that listeners reject would prevent every node from
+    // starting again.
     var text = new TlsFile(Path.of("the new certificate"), pem.getBytes(UTF_8));
     X509Certificate leaf = Identity.of(text, text, null).chain().getFirst();
     return new Signed(

@@ -10,13 +10,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// When a certificate is renewed, in the time of the log.
+/// The renewal schedule of a certificate, in log time.
 ///
-/// @param fingerprint of the certificate
-/// @param skew how far the authority's clock is behind, if that is too far for its dates
-/// @param early how many certificates in a row the authority has wanted to have replaced early
-/// @param requested how many in a row an operator has replaced soon after the last
-/// @param askAt when the authority is asked for advice
+/// @param fingerprint the fingerprint of the certificate
+/// @param skew how far the CA's clock is behind the log time, if the difference is too large to use
+///   the certificate's dates unadjusted; otherwise zero
+/// @param early the number of consecutive certificates that were replaced early on the CA's advice
+/// @param requested the number of certificates that an operator has replaced in quick succession
+/// @param askAt when to next request renewal advice from the CA
 record Renewal(
     String fingerprint,
     Instant receivedAt,
@@ -25,7 +26,8 @@ record Renewal(
     int requested,
     Instant renewAt,
     Instant askAt) {
-  /// Let's Encrypt issues five certificates for the same names, and then one in this time.
+  /// Let's Encrypt issues five certificates for the same names, and then one more per this
+  /// interval.
   private static final Duration REFILL = Duration.ofHours(34);
 
   private static final int BURST = 5;
@@ -34,7 +36,7 @@ record Renewal(
   private static final Duration PAUSE_MIN = Duration.ofMinutes(1);
   private static final Duration PAUSE_MAX = Duration.ofDays(1);
 
-  /// For a certificate that 1.0.0 has got.
+  /// Returns the default schedule, for a certificate that was obtained by release 1.0.0.
   static Renewal of(Issued issued) {
     return new Renewal(
         issued.fingerprint(),
@@ -46,7 +48,7 @@ record Renewal(
         Instant.EPOCH);
   }
 
-  /// @param before that of the certificate which it replaces
+  /// @param before the schedule of the certificate that is being replaced, or null
   static Renewal ofNew(
       Issued issued,
       Instant orderedAt,
@@ -70,13 +72,13 @@ record Renewal(
         issued.fingerprint(), now, skew, early, requested, issued.renewAt().plus(skew), now);
   }
 
-  /// From when on an operator may replace it.
+  /// The earliest time at which an operator may request a new certificate.
   Instant requestAt() {
     return requested + 1 < BURST ? Instant.EPOCH : receivedAt.plus(REFILL);
   }
 
-  /// @param systemNow with the authority's clock, it corrects a log time that is behind, as on a
-  ///   machine that starts before it knows the date
+  /// @param systemNow the system time. Together with the CA's clock, it corrects a log time that is
+  ///   behind, as on a machine that starts before it knows the date
   Renewal advised(Issued issued, Issuer.Advice advice, Instant now, Instant systemNow) {
     Instant caNow = requireNonNullElse(advice.now(), systemNow);
     Instant medianNow =
@@ -86,7 +88,8 @@ record Renewal(
         window != null && window.end().isBefore(caNow)
             ? now
             : now.plus(Duration.between(medianNow, choose(issued, window)));
-    // An authority that wants each new certificate replaced at once must not use up its limit.
+    // Back off, so that a CA that advises replacing every new certificate at once does not exhaust
+    // the rate limit.
     Instant earliest =
         early == 0
             ? due
@@ -103,7 +106,7 @@ record Renewal(
         .askAfter(pause, now);
   }
 
-  /// A random time in the window, which is the same on all nodes.
+  /// Picks a pseudo-random time in the window. All nodes pick the same time.
   private Instant choose(Issued issued, Issuer.@Nullable Window window) {
     if (window == null) {
       return issued.renewAt();

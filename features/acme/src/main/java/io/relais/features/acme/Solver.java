@@ -2,21 +2,21 @@ package io.relais.features.acme;
 
 import java.io.IOException;
 
-/// Shows the authority that a domain is ours.
+/// Solves ACME challenges, which prove to the CA that the operator controls a domain.
 interface Solver {
-  /// @param challenge its URL
-  /// @param name of the file or DNS record
+  /// @param challenge the URL of the challenge
+  /// @param name the name of the file or DNS record
   record Proof(String type, String challenge, String name, String value) {}
 
-  /// The type of its challenges, like `http-01`.
+  /// The type of challenge that this solver handles, such as `http-01`.
   String type();
 
-  /// Returns when the authority can see the answer.
+  /// Publishes the proof, and returns once the CA can see it.
   void present(Proof proof) throws IOException, InterruptedException;
 
-  /// Also called if [#present] has failed.
+  /// Removes the proof. Also called if [#present] has failed.
   void cleanUp(Proof proof) throws IOException, InterruptedException;
 
-  /// What to check if the authority does not see the answer.
+  /// Returns advice on what to check if the CA cannot see the proof.
   String advice(String domain);
 }

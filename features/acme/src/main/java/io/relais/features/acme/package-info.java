@@ -1,4 +1,4 @@
-/// Gets and renews a certificate by ACME, once for a cluster.
+/// Obtains and renews a certificate through ACME. The nodes of a cluster share one certificate.
 @NullMarked
 package io.relais.features.acme;
 

@@ -21,9 +21,12 @@ import java.util.function.Function;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
-/// An authority with the states of RFC 8555, and the place where it looks for proofs.
+/// A fake ACME certificate authority with the order states of RFC 8555. It is also the solver in
+/// which the CA looks for challenge proofs.
 final class FakeAuthority implements Issuer, Solver {
-  /// Comes before a request like `sign`, and as `after sign` once that has had its effect.
+  /// A hook for injecting faults. It is called before each request with the request's name, such as
+  /// `sign`. For some requests, it is called again after the request has taken effect, as in `after
+  /// sign`.
   interface Fault {
     void at(String request) throws Failure, InterruptedException;
   }

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// API calls that list, acknowledge and mute alarms.
+/// The REST endpoints that list, acknowledge and mute alarms.
 record AlarmEndpoints(
     Alarms alarms,
     RemoteAlarms remote,

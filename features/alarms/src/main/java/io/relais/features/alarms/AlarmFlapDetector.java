@@ -4,10 +4,12 @@ import io.relais.runtime.Backoff;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 
-/// Counts how often alarms return. The end of one that keeps returning is told only after a pause,
-/// and not at all if it is back by then. So people are never told that all is well while it is not.
+/// Detects flapping by counting how often each alarm recurs. The end of a flapping alarm is
+/// reported only after a delay, and not at all if the alarm has been raised again by then. So
+/// people do not get an all-clear while the problem persists.
 ///
-/// Owner: the thread of [Notifier]. Limits: the alarms that have ended within [#FORGOTTEN].
+/// Owner: the thread of [Notifier]. Limits: tracks the alarms that have ended within the last
+/// [#RETENTION].
 final class AlarmFlapDetector {
   private static final int FREE = 2;
   private static final Backoff PAUSES = new Backoff(Duration.ofMinutes(2), Duration.ofMinutes(30));
@@ -15,9 +17,9 @@ final class AlarmFlapDetector {
 
   private record Ended(long millis, int times) {}
 
-  private final LinkedHashMap<String, Ended> byKey = new LinkedHashMap<>(); // the oldest first
+  private final LinkedHashMap<String, Ended> byKey = new LinkedHashMap<>(); // oldest first
 
-  /// How long its next end will wait.
+  /// Returns how long to delay the notification the next time that this alarm ends.
   Duration pause(String key, long nowMillis) {
     int times = times(key, nowMillis);
     return times <= FREE ? Duration.ZERO : PAUSES.limit(times - FREE);

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Says an alarm as one would to a person, in one language.
+/// Formats alarms as readable text in one language.
 ///
-/// @param units singular and plural of day, hour, minute and second
+/// @param units the singular and plural forms of day, hour, minute and second
 record AlarmFormatter(
     char decimalMark,
     String normal,
@@ -34,7 +34,7 @@ record AlarmFormatter(
           "Test from Relais: your alarms will arrive here.",
           List.of("day days", "hour hours", "minute minutes", "second seconds"));
 
-  /// Those of the dashboard.
+  /// A formatter for each language that the dashboard supports.
   static final Map<String, AlarmFormatter> LANGUAGES =
       Map.of(
           "en",
@@ -71,7 +71,7 @@ record AlarmFormatter(
         : LANGUAGES.getOrDefault(channel.language(), ENGLISH);
   }
 
-  /// Of an alarm about Relais itself.
+  /// Returns the title of a system alarm, which is an alarm about Relais itself.
   static String title(Alarm alarm) {
     return "Relais on "
         + alarm.node()
@@ -80,7 +80,7 @@ record AlarmFormatter(
         + (alarm.subject() == null ? "" : " (" + alarm.subject() + ")");
   }
 
-  /// Like `-4 °C for 5 minutes`.
+  /// Describes the observed value and its duration, such as `-4 °C for 5 minutes`.
   String finding(Alarm alarm, Alarm.Watch watch) {
     String since = watch.seconds() == 0 ? "" : " " + lasting.formatted(time(watch.seconds()));
     if (alarm.name().equals(ValueConditions.MISSING.name())) {
@@ -97,7 +97,8 @@ record AlarmFormatter(
         + since;
   }
 
-  /// In the largest unit that fits exactly, or at least five times.
+  /// Formats a duration in the largest unit that divides it exactly or fits into it at least five
+  /// times.
   String time(long seconds) {
     TimeUnit unit =
         UNITS.stream()

@@ -19,10 +19,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records when alarms are raised and cleared: in the log, as events, and as documents. It never
-/// waits for the store, because a slow store is one of the alarms.
+/// Records when alarms are raised and cleared: in the node's log, as events, and as stored
+/// documents. It never waits for the store, because a slow store is itself a cause of alarms.
 ///
-/// Owner: any thread. The documents are in the state. Limits: [#KEPT_MAX], unless more are active.
+/// Owner: any thread. The documents are in the state. Limits: [#KEPT_MAX] alarms, unless more than
+/// that are active.
 final class AlarmLog implements Alarms.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(AlarmLog.class);
   private static final String COLLECTION = "alarms";
@@ -31,8 +32,8 @@ final class AlarmLog implements Alarms.Listener {
   private final Administration broker;
   private final DocumentCollection<Alarm> shelf;
 
-  /// Clears all alarms that were active when the node stopped. Also clears those of nodes that no
-  /// longer belong to the cluster.
+  /// Clears all alarms that were active when the node stopped. Also clears the alarms of nodes that
+  /// no longer belong to the cluster.
   AlarmLog(Administration broker) {
     this.broker = broker;
     this.shelf = new DocumentCollection<>(broker, COLLECTION, Alarm.class);
@@ -51,7 +52,7 @@ final class AlarmLog implements Alarms.Listener {
   }
 
   private Stream<Alarm> active() {
-    // Every second asks this, so cleared alarms are not even parsed.
+    // This runs every second, so skip cleared alarms without parsing them.
     return broker.store().documents().all(COLLECTION).entrySet().stream()
         .filter(entry -> !isCleared(entry.getValue()))
         .map(entry -> shelf.get(entry.getKey()))
@@ -71,7 +72,8 @@ final class AlarmLog implements Alarms.Listener {
     return broker.store().isShared() ? active().filter(alarm -> !isOwn(alarm)).toList() : List.of();
   }
 
-  /// If a node is gone, this also clears its alarms, because nobody checks them any more.
+  /// If the alarm reports that a node is gone, this also clears that node's alarms, because nothing
+  /// checks them any more.
   @Override
   public void raised(Alarm alarm) {
     LOG.warn("Alarm {}{}: {}", alarm.name(), of(alarm), alarm.message());
@@ -108,7 +110,8 @@ final class AlarmLog implements Alarms.Listener {
     }
   }
 
-  /// Converts the times of an active or stored alarm, which are log time, for users.
+  /// Converts the timestamps of an active or stored alarm from log time to calendar time, for
+  /// display.
   Alarm inCalendarTime(Alarm alarm) {
     CalendarTime calendar = broker.store().calendar();
     Instant clearedAt = alarm.clearedAt();
@@ -126,7 +129,8 @@ final class AlarmLog implements Alarms.Listener {
         alarm.node());
   }
 
-  /// Deletes the oldest alarms that have ended. Other nodes know the active ones only from here.
+  /// Deletes the oldest cleared alarms beyond the limit. Active alarms are never deleted, because
+  /// other nodes learn of them only from these documents.
   void trim() {
     broker.store().documents().all(COLLECTION).entrySet().stream()
         .filter(document -> isCleared(document.getValue()))

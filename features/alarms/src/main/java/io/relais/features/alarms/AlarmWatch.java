@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the thread `relais-alarms`.
 final class AlarmWatch {
-  private static final String OF_CLUSTER = "cluster.tls"; // the subject of an alarm
+  // the alarm subject for the cluster certificate
+  private static final String OF_CLUSTER = "cluster.tls";
   private static final int DISK_EACH_SECONDS = 5;
 
   /// Measures how long a thread takes to run a new task.
@@ -52,7 +53,8 @@ final class AlarmWatch {
       this.reach = reach;
     }
 
-    /// The time of the last measurement, or of the current one if that is not finished.
+    /// Returns the latency of the last ping, or the time elapsed so far if a ping is still in
+    /// flight. Starts a new ping if none is in flight.
     long lookNanos() {
       long took = onTheWay ? clock.nanos() - sentNanos : cameNanos;
       if (!onTheWay) {
@@ -84,7 +86,7 @@ final class AlarmWatch {
   private CompletableFuture<List<DeviceFacts>> devices =
       CompletableFuture.completedFuture(List.of());
   private List<Cause> refusalSample = List.of();
-  private @Nullable FileStore fileSystem; // finding it reads the list of mounts
+  private @Nullable FileStore fileSystem; // cached: looking it up reads the list of mounts
   private long seconds;
 
   AlarmWatch(
@@ -243,8 +245,8 @@ final class AlarmWatch {
     }
   }
 
-  /// The client that was refused last. The loops answer by the next check, so that a stalled one
-  /// delays no alarm.
+  /// Returns the client whose login was refused most recently. The loops are queried asynchronously
+  /// and the result is used in the next check, so that a stalled loop does not delay any alarm.
   private List<Cause> refusalCauses() {
     if (devices.isDone()) {
       refusalSample =

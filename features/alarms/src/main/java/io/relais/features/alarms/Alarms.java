@@ -18,11 +18,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The active alarms. An alarm is raised after several bad checks in a row, and cleared after
-/// several good ones. A value between the two thresholds changes nothing, so an alarm is not raised
-/// and cleared again and again. The times of an alarm are log time, until [AlarmLog#inCalendarTime]
-/// converts them for users.
+/// several good ones. A value between the two thresholds changes nothing, and this hysteresis keeps
+/// an alarm from flapping. An alarm's timestamps are in log time until [AlarmLog#inCalendarTime]
+/// converts them for display.
 ///
-/// Owner: its lock. Limits: [#SUBJECTS_MAX] subjects.
+/// Owner: any thread; guarded by this object's lock. Limits: [#SUBJECTS_MAX] subjects.
 final class Alarms {
   static final int SUBJECTS_MAX = FeatureWatch.TROUBLES_MAX + 1_000;
 
@@ -32,11 +32,11 @@ final class Alarms {
   private static final class AlarmState {
     int bad;
     int good;
-    @Nullable Alarm active; // as it was raised
+    @Nullable Alarm active; // the alarm as it was first raised
     @Nullable Alarm current;
   }
 
-  /// Is told when an alarm is raised or cleared. Must not wait.
+  /// Is notified when an alarm is raised or cleared. Must not block.
   interface Listener {
     void raised(Alarm alarm);
 
@@ -74,9 +74,10 @@ final class Alarms {
 
   /// Reports the result of a check.
   ///
-  /// @param subject null: there is only one
+  /// @param subject what was checked, or null if this kind of alarm has only one subject
   /// @param bad whether the value has reached the threshold
   /// @param good whether the value is clearly better than the threshold. Never true if `bad` is
+  ///   true
   void see(
       AlarmKind kind,
       @Nullable String subject,
@@ -88,7 +89,7 @@ final class Alarms {
     see(kind, subject, null, bad, good, value, threshold, message);
   }
 
-  /// The same, with the client that is most involved.
+  /// Reports the result of a check, together with the client that contributes most to the problem.
   synchronized void see(
       AlarmKind kind,
       @Nullable String subject,
@@ -135,7 +136,7 @@ final class Alarms {
     }
   }
 
-  /// Reports all troubles of some kinds, and clears the other alarms of these kinds.
+  /// Reports the current troubles of the given kinds, and clears all other alarms of those kinds.
   void replace(List<AlarmKind> kinds, List<Trouble> troubles) {
     for (AlarmKind kind : kinds) {
       Set<@Nullable String> subjects = new HashSet<>();
@@ -156,14 +157,14 @@ final class Alarms {
     }
   }
 
-  /// Reports a check that has no value.
+  /// Reports the result of a check that has no numeric value.
   ///
-  /// @param problem null: all is well
+  /// @param problem a description of the problem, or null if there is none
   void see(AlarmKind kind, @Nullable String subject, @Nullable String problem) {
     see(kind, subject, problem != null, problem == null, 0, 1, () -> String.valueOf(problem));
   }
 
-  /// Clears the alarms of subjects that no longer exist.
+  /// Clears the alarms of this kind whose subject is not in `subjects`.
   synchronized void keepOnly(AlarmKind kind, Collection<? extends @Nullable String> subjects) {
     List<Key> gone = new ArrayList<>();
     states.forEach(
@@ -209,7 +210,7 @@ final class Alarms {
     listener.cleared(cleared(alarm, Instant.ofEpochMilli(nowMillis.getAsLong())));
   }
 
-  /// With the results of the last check, oldest first.
+  /// Returns the active alarms with the values from their latest check, oldest first.
   synchronized List<Alarm> active() {
     List<Alarm> found = new ArrayList<>();
     for (AlarmState state : states.values()) {

@@ -27,9 +27,10 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
-/// Checks the kernel and asks the other features every second, and notifies the channels.
+/// Checks the kernel and polls the other features for problems every second, and sends
+/// notifications to the channels.
 ///
-/// Owner: the thread `relais-alarms`. Any thread may call the public methods.
+/// Owner: the `relais-alarms` thread. Any thread may call the public methods.
 public final class AlarmsFeature implements Feature {
   private static final Duration PERIOD = Duration.ofSeconds(1);
   private static final AlarmKind CHANNEL_FAILING = AlarmKind.outage("channel-failing");
@@ -134,19 +135,20 @@ public final class AlarmsFeature implements Feature {
         });
   }
 
-  /// Lets notifications find the channels and words for alarms on values.
+  /// Registers a source of value alarm conditions, in which notifications look up each alarm's
+  /// channels and wording.
   public void add(ValueConditions source) {
     conditions.add(source);
   }
 
   /// Creates or replaces a channel, and waits until it is stored.
   ///
-  /// @throws io.relais.runtime.problem.ApiException with what is wrong
+  /// @throws io.relais.runtime.problem.ApiException with a description of the problem
   public void putChannel(String name, Channel channel) {
     channels.put(name, channels.completed(name, channel));
   }
 
-  /// The alarms on values that have not ended.
+  /// Returns the value alarms that have not ended.
   public List<Alarm.Watch> watches() {
     return incidents.watches();
   }

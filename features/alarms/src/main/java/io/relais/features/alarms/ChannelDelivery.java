@@ -28,18 +28,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Joins the waiting sentences of one channel into messages, and says when each is due. A service
-/// refuses a message as a whole, so a refused one is halved until a single sentence is at fault.
+/// Batches the pending notifications of one channel into messages, and decides when each message is
+/// due. A service rejects a message as a whole, so a rejected message is halved until the
+/// notification at fault is isolated.
 ///
 /// Owner: the thread of [Notifier]. Any thread may call [#problem]. Limits: one message in flight,
-/// [#BURST] in a row, and then one a minute.
+/// and a burst of [#BURST] messages followed by one per minute.
 final class ChannelDelivery {
   private static final Backoff AFTER_OUTAGE =
       new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(1));
   private static final Backoff AFTER_REFUSAL =
       new Backoff(Duration.ofMinutes(1), Duration.ofHours(1));
 
-  /// Servers ban an address after a few wrong passwords within minutes.
+  /// A long backoff, because servers ban an IP address after a few failed logins within minutes.
   private static final Backoff AFTER_LOGIN =
       new Backoff(Duration.ofMinutes(10), Duration.ofHours(1));
 
@@ -47,16 +48,16 @@ final class ChannelDelivery {
   private static final int BURST = 10;
   private static final long LATE_MILLIS = TimeUnit.MINUTES.toMillis(5);
 
-  /// Discord takes 2,000 characters, and ntfy and Telegram about twice as many.
+  /// Discord accepts 2,000 characters, and ntfy and Telegram about twice as many.
   private static final int MESSAGE_BYTES_MAX = 1_500;
 
-  /// @param id of its document
+  /// @param id the ID of the notification's document
   record Item(String id, Waiting sentence) {
     String title() {
       return Objects.requireNonNullElse(sentence.title(), "Relais");
     }
 
-    /// Its title without the device.
+    /// Returns the title without the device name.
     String condition() {
       return title().split(" \\(", 2)[0];
     }
@@ -72,9 +73,11 @@ final class ChannelDelivery {
   private final TokenBucket rate;
   private final NavigableMap<Long, Item> numbered = new TreeMap<>();
   private final AlarmFormatter words;
-  private boolean hasRefusal; // among the numbered. Later sentences show whose fault it is
+  // a notification in `numbered` was rejected; later sends show whether it or the service is at
+  // fault
+  private boolean hasRefusal;
   private long end;
-  private int itemsMax = Integer.MAX_VALUE; // of the next message
+  private int itemsMax = Integer.MAX_VALUE; // the limit for the next message
 
   ChannelDelivery(Clock clock, AlarmFormatter formatter) {
     this.words = formatter;
@@ -92,8 +95,8 @@ final class ChannelDelivery {
     };
   }
 
-  /// @param waiting all that the store has for the channel now
-  /// @return null if nothing is due
+  /// @param waiting the channel's pending notifications, as currently stored
+  /// @return the next message to send, or null if none is due
   @Nullable Attempt next(List<Item> waiting, long nowMillis) {
     number(waiting, nowMillis);
     while (rate.hasToken() && machine.next() instanceof Action.Send send) {
@@ -101,7 +104,7 @@ final class ChannelDelivery {
       if (first == send.from()) {
         return join(send, nowMillis);
       }
-      machine.onRemoved(send.from(), first); // they were replaced, or have expired
+      machine.onRemoved(send.from(), first); // these notifications were replaced or have expired
     }
     return null;
   }
@@ -118,8 +121,8 @@ final class ChannelDelivery {
     machine.onQueued(0, end);
   }
 
-  /// As many as fill a message. Alarms go before ends, and a condition with few before one with
-  /// many.
+  /// Selects as many notifications as fit into one message. Raised alarms go before ended alarms,
+  /// and a condition with few notifications goes before one with many.
   private List<Item> mostUrgent(List<Item> waiting, long nowMillis) {
     Map<String, Long> counts =
         waiting.stream().collect(Collectors.groupingBy(Item::condition, Collectors.counting()));
@@ -174,7 +177,8 @@ final class ChannelDelivery {
         + (age < LATE_MILLIS ? "" : " (" + words.ago().formatted(words.time(age / 1_000)) + ")");
   }
 
-  /// @return whether its sentences are finished: taken, or refused for good
+  /// @return whether the attempt's notifications are finished, which means accepted or permanently
+  ///   rejected
   boolean onAnswer(Attempt attempt, Answer response) {
     boolean isRefused = response instanceof Answer.Refused;
     hasRefusal |= isRefused;
@@ -194,7 +198,8 @@ final class ChannelDelivery {
     return true;
   }
 
-  /// Why sentences wait; null: nothing has failed since the last progress.
+  /// Why notifications are not being delivered, or null if nothing has failed since delivery last
+  /// made progress.
   @Nullable String problem() {
     return machine.problem();
   }

@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.NavigableMap;
 
-/// API calls for the channels that tell people about alarms.
+/// The REST endpoints for notification channels.
 record ChannelEndpoints(
     Store store,
     NotificationSender messenger,

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The stored channels, with their secrets.
 ///
-/// Owner: any thread that may wait. Limits: [#CHANNELS_MAX].
+/// Owner: any thread; calls may block. Limits: [#CHANNELS_MAX] channels.
 final class Channels {
   static final String LACKS_SECRET =
       "The node does not have the encryption key for this channel's secret; enter the secret again";
@@ -56,7 +56,7 @@ final class Channels {
         null);
   }
 
-  /// Whether the node lacks the key for its secret.
+  /// Whether this node lacks the encryption key for the channel's secret.
   static boolean lacksSecret(Channel channel) {
     return SecretFields.isMissing(channel.secret()) || SecretFields.isMissing(channel.url());
   }
@@ -94,7 +94,8 @@ final class Channels {
         channel.dashboardUrl());
   }
 
-  /// Checks a channel, and adds defaults and the stored secret. That never goes to another server.
+  /// Validates a channel, and fills in defaults and the stored secret. The stored secret is reused
+  /// only if the URL and TLS settings are unchanged, so that it is never sent to another server.
   Channel completed(String name, Channel given) {
     var check = new FieldCheck();
     check.require(
@@ -177,7 +178,7 @@ final class Channels {
         given.certificate(),
         given.certificateKey(),
         given.ehloName(),
-        // The dashboard always sends these, and a node of 1.0.0 could not read them.
+        // The dashboard always sends these fields, but a 1.0.0 node could not read them.
         store.hasFormat(FOURTH) ? given.language() : null,
         store.hasFormat(FOURTH) ? given.dashboardUrl() : null);
   }
@@ -280,12 +281,12 @@ final class Channels {
     documents.put(name, channel);
   }
 
-  /// @return whether it existed
+  /// @return whether the channel existed
   boolean remove(String name) {
     return documents.drop(name);
   }
 
-  /// To the alarms in the dashboard.
+  /// Returns the URL of the dashboard's Alarms page, if the channel has a dashboard URL.
   static Optional<String> link(Channel channel) {
     return Optional.ofNullable(channel.dashboardUrl())
         .map(url -> url.replaceFirst("/?$", "/alarms"));

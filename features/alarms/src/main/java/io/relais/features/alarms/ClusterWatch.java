@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks the cluster every second, and reports to [Alarms].
 ///
-/// Owner: the thread `relais-alarms`.
+/// Owner: the `relais-alarms` thread.
 final class ClusterWatch {
   private static final int QUIET_SECONDS = 3;
-  private static final int LOSS_SECONDS = 3_600; // a loss does not heal, but the alarm must end
+  private static final int LOSS_SECONDS = 3_600; // a loss is permanent, but its alarm must end
 
   private final Alarms alarms;
   private final String ownNode;
@@ -26,7 +26,7 @@ final class ClusterWatch {
     this.alarms = alarms;
   }
 
-  /// Only the leader knows which nodes are gone.
+  /// Checks the nodes of the cluster. Only the leader knows which nodes are gone.
   ///
   /// @param delaying the nodes for which subscriptions on this node have had to wait
   void checkNodes(
@@ -93,10 +93,10 @@ final class ClusterWatch {
     alarms.see(NodeAlarm.LOG_LOST.kind, null, seconds < LOSS_SECONDS ? loss : null);
   }
 
-  /// Also for a single node.
+  /// Checks for damaged stores. Also runs on a single node.
   ///
-  /// @param localDamage the error that names a damaged file of this node; null: there is none
-  /// @param view null on a single node
+  /// @param localDamage the error that names a damaged file on this node, or null if there is none
+  /// @param view the state of the cluster, or null on a single node
   void checkStores(
       @Nullable String localDamage, List<NodeProblem> problems, @Nullable ClusterView view) {
     Map<String, String> damaged = messages(problems, NodeProblem.Kind.DAMAGED);
@@ -112,8 +112,10 @@ final class ClusterWatch {
     damaged.forEach((node, message) -> alarms.see(NodeAlarm.STORE_DAMAGED.kind, node, message));
   }
 
-  /// @param rejectionReason why this node cannot apply what the API has set; null: it can
-  /// @param unapplied its limits that do not hold in the cluster; null: none
+  /// @param rejectionReason why this node cannot apply the settings made through the API, or null
+  ///   if it can
+  /// @param unapplied describes this node's configured limits that are not in effect in the
+  ///   cluster, or null if there are none
   void checkConfiguration(@Nullable String rejectionReason, @Nullable String unapplied) {
     alarms.see(
         NodeAlarm.CONFIGURATION_DIFFERS.kind,
@@ -148,14 +150,14 @@ final class ClusterWatch {
     return byNode;
   }
 
-  /// @param message has `%s` for the name of the node
+  /// @param message a template in which `%s` stands for the node's name
   private static Map<String, String> messages(Set<String> nodes, String message) {
     Map<String, String> byNode = new TreeMap<>();
     nodes.forEach(node -> byNode.put(node, message.replace("%s", node)));
     return byNode;
   }
 
-  /// @param messages for the nodes that have the problem
+  /// @param messages the alarm message for each node that has the problem
   private void nodes(AlarmKind name, ClusterView cluster, Map<String, String> messages) {
     alarms.keepOnly(name, List.copyOf(cluster.addresses().keySet()));
     for (String node : cluster.addresses().keySet()) {

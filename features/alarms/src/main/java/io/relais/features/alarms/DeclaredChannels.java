@@ -12,7 +12,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// The section `channels`.
+/// Exports and applies the `channels` section of the declarative configuration.
 record DeclaredChannels(Channels channels, DocumentCollection<Channel> documents)
     implements Declarable {
   @Override

@@ -14,15 +14,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks the features what should have an alarm. One that throws keeps its last alarms, and does not
-/// hold up the others.
+/// Polls the features for problems that need an alarm. If a feature throws an exception, its
+/// previous alarms stay active and the other features are still polled.
 ///
-/// Owner: the thread `relais-alarms`. Limits: [#TROUBLES_MAX] alarms for each feature, so that
-/// devices cannot crowd out those of the node.
+/// Owner: the `relais-alarms` thread. Limits: [#TROUBLES_MAX] alarms for each feature, so that
+/// device alarms cannot crowd out the node's own alarms.
 final class FeatureWatch {
   private static final Logger LOG = LoggerFactory.getLogger(FeatureWatch.class);
 
-  /// Configured data rules have up to 2,000 conditions, with two alarms each and 400 more.
+  /// Enough for the configured data rules, which have up to 2,000 conditions with two alarms each,
+  /// plus 400 further alarms.
   static final int TROUBLES_MAX = 5_000;
 
   private final Alarms alarms;
@@ -35,7 +36,7 @@ final class FeatureWatch {
     this.errorLog = new Interval(clock, Duration.ofMinutes(1));
   }
 
-  /// @return where the alarms on values come from, by their subjects
+  /// @return the origin of each value alarm, keyed by the alarm's subject
   Map<String, Trouble.Origin> check(List<AlarmSource> sources) {
     Map<String, Trouble.Origin> origins = new HashMap<>();
     for (AlarmSource source : sources) {
@@ -50,7 +51,8 @@ final class FeatureWatch {
     return origins;
   }
 
-  /// In how many checks a feature had too many. Any thread.
+  /// The number of times that a feature has reported more than [#TROUBLES_MAX] problems. May be
+  /// called from any thread.
   long leftOut() {
     return leftOut.get();
   }

@@ -16,13 +16,15 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// What people know and have said about alarms. A restart or a new leader raises an alarm again
-/// under a new ID, but it stays the same incident.
+/// Tracks which channels were notified of each alarm, and whether it was acknowledged or muted.
+/// After a restart or a leader change, an alarm is raised again under a new ID, but it remains the
+/// same incident.
 ///
-/// Owner: any thread that may wait. Only the leader's [Notifier] writes the incidents themselves.
+/// Owner: any thread; calls may block. Only the leader's [Notifier] writes the incidents
+/// themselves.
 public final class Incidents {
-  /// @param origin null for an alarm about Relais itself
-  /// @param told the channels that have it, or have it waiting
+  /// @param origin the origin of a value alarm, or null for an alarm about Relais itself
+  /// @param told the channels that have been notified, or for which a notification is queued
   record Incident(
       String title,
       Trouble.@Nullable Origin origin,
@@ -41,7 +43,8 @@ public final class Incidents {
     muted = new DocumentCollection<>(store, "incidents-muted", Instant.class);
   }
 
-  /// Alarms with a subject can move to another node with the leader.
+  /// Returns the key of an alarm's incident. If the alarm has a subject, the key omits the node,
+  /// because such an alarm can move to another node when the leader changes.
   static String key(Alarm alarm) {
     return UUID.nameUUIDFromBytes(
             (alarm.name() + " " + (alarm.subject() == null ? alarm.node() : alarm.subject()))
@@ -58,7 +61,7 @@ public final class Incidents {
         mutedUntil(key));
   }
 
-  /// The alarms on values that have not ended.
+  /// Returns the value alarms that have not ended.
   public List<Alarm.Watch> watches() {
     return open.all().values().stream().map(Incident::watch).filter(Objects::nonNull).toList();
   }

@@ -12,9 +12,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
-/// Has an alarm for each limit that has cost something in the last five minutes.
+/// Raises an alarm for each limit that has caused data or work to be dropped or refused in the last
+/// five minutes.
 ///
-/// Owner: the thread `relais-alarms`.
+/// Owner: the `relais-alarms` thread.
 final class LimitWatch {
   static final AlarmKind REACHED = AlarmKind.warning("limit-reached");
   private static final long HELD_NANOS = TimeUnit.MINUTES.toNanos(5);

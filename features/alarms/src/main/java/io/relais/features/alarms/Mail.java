@@ -44,7 +44,7 @@ final class Mail {
   private static final Logger LOG = LoggerFactory.getLogger(Mail.class);
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
 
-  /// The exceptions of the library have the server's reply as their message.
+  /// Matches an SMTP error code. The library's exceptions have the server's reply as their message.
   private static final Pattern REPLY = Pattern.compile("[45]\\d\\d\\b");
 
   private Mail() {}
@@ -61,7 +61,8 @@ final class Mail {
     }
   }
 
-  /// @return which addresses were refused while others have got it; null: none
+  /// @return the addresses that were refused if the server accepted the e-mail for only some
+  ///   recipients, or null if it accepted all
   static Notification.@Nullable Partial send(Channel to, Notification message, Duration timeout)
       throws IOException {
     URI url = URI.create(requireNonNull(to.url()));
@@ -166,17 +167,18 @@ final class Mail {
     }
     if (hasFiles) {
       settings.put("mail.smtp.ssl.socketFactory", Channels.tls(to).context().getSocketFactory());
-      smtp.accept("socketFactory.fallback", false); // to the authorities of the JDK
+      smtp.accept("socketFactory.fallback", false); // no fallback to the JDK's trusted CAs
     }
     if (to.ehloName() != null) {
       smtp.accept("localhost", to.ehloName());
     }
-    // Otherwise the message ID names this machine.
+    // Without this, the Message-ID header would reveal this machine's name.
     settings.setProperty("mail.from", requireNonNull(to.from()));
     return Session.getInstance(settings);
   }
 
-  /// Each address has a reply of its own. If one of them is temporary, so is the failure.
+  /// Converts a send failure to an exception. Each address has its own SMTP reply, and if any reply
+  /// is temporary, the whole failure is temporary.
   static IOException failure(MessagingException failure, String reason) {
     return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
         .map(cause -> REPLY.matcher(String.valueOf(cause.getMessage())))

@@ -5,8 +5,10 @@ import org.jspecify.annotations.Nullable;
 
 /// One message for a channel.
 ///
-/// @param text a sentence in each line. It says everything, because not all services have titles
-/// @param recipient of an e-mail that the others have got already; null: all
+/// @param text one notification per line. The text is self-contained, because not all services show
+///   titles
+/// @param recipient the only address to send an e-mail to, if the other recipients already have it;
+///   null to send to all
 record Notification(String title, Priority priority, String text, @Nullable String recipient) {
   enum Priority {
     /// The end of an alarm.
@@ -16,8 +18,8 @@ record Notification(String title, Priority priority, String text, @Nullable Stri
     HIGH
   }
 
-  /// What a mail server has said if it has taken a message for some addresses only.
+  /// A mail server's response when it has accepted a message for only some of the addresses.
   ///
-  /// @param later the addresses that it may take later
+  /// @param later the addresses that failed temporarily and can be retried
   record Partial(String why, List<String> refused, List<String> later) {}
 }

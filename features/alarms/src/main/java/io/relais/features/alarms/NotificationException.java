@@ -4,16 +4,16 @@ import io.relais.runtime.delivery.Answer;
 import java.io.IOException;
 import java.time.Duration;
 
-/// The service of a channel has answered, and has not taken the message.
+/// Thrown when a channel's service has responded, but has not accepted the message.
 final class NotificationException extends IOException {
-  /// For a service that is over a limit, and does not say for how long.
+  /// The delay if a service reports a rate limit without saying how long to wait.
   private static final Duration LIMIT_PAUSE = Duration.ofMinutes(1);
 
   private static final Duration PAUSE_MAX = Duration.ofHours(1);
 
   private final Answer.Failure answer;
 
-  /// Whether a service may ban an address that gets this answer often.
+  /// Whether the service may ban an IP address that gets this response repeatedly.
   final boolean risksBan;
 
   private NotificationException(Answer.Failure response) {
@@ -26,7 +26,7 @@ final class NotificationException extends IOException {
     this.answer = response;
   }
 
-  /// @param retryAfter the pause that the service asks for; not positive: none
+  /// @param retryAfter the delay that the service has requested, if positive
   static NotificationException ofHttp(int status, Duration retryAfter, String reason) {
     if (retryAfter.isPositive()) {
       return new NotificationException(
@@ -42,7 +42,8 @@ final class NotificationException extends IOException {
         status == 403 || status == 429);
   }
 
-  /// Only a code from 500 on is permanent (RFC 5321, 4.2.1). RFC 4954 has those for logins.
+  /// Only codes of 500 and above are permanent failures (RFC 5321, 4.2.1). RFC 4954 defines the
+  /// codes for authentication.
   static NotificationException ofSmtp(int code, boolean isAtLogin, String reason) {
     if (code < 500) {
       return new NotificationException(new Answer.NotNow(reason, LIMIT_PAUSE), true);

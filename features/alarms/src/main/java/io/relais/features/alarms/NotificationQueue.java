@@ -37,27 +37,29 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The sentences that wait in the store for their channels. Each channel sends on its own, as its
-/// [ChannelDelivery] says.
+/// The notifications that wait in the store to be sent to their channels. Each channel sends
+/// independently, at the pace set by its [ChannelDelivery].
 ///
 /// Owner: the thread of [Notifier]. Any thread may call [#problems] and [#dropped]. Limits:
-/// [#WAITING_MAX] for each channel, and [#KEPT_MILLIS].
+/// [#WAITING_MAX] notifications for each channel, each kept for at most [#KEPT_MILLIS].
 final class NotificationQueue {
   private static final Logger LOG = LoggerFactory.getLogger(NotificationQueue.class);
   private static final int WAITING_MAX = 1_000;
   private static final long KEPT_MILLIS = TimeUnit.DAYS.toMillis(7);
 
-  /// For answers that [NotificationException#risksBan], in addition to the pause of the delivery.
+  /// The backoff after repeated responses for which [NotificationException#risksBan] is set. It
+  /// applies in addition to the delivery's own backoff.
   private static final Backoff AFTER_WARNINGS =
       new Backoff(Duration.ofMinutes(1), Duration.ofMinutes(15));
 
   private static final int WARNINGS_FREE = 2;
   private static final String END = "-end";
 
-  /// Nodes of 1.0.0 can read only the first three fields.
+  /// A pending notification. Nodes that run 1.0.0 can read only the first three fields.
   ///
-  /// @param millis from when on it is due
-  /// @param recipient the one address that has yet to get it; null: all
+  /// @param millis when the notification becomes due, in log time
+  /// @param recipient the only address that still needs the notification, or null for all
+  ///   recipients
   record Waiting(
       String channel,
       String text,
@@ -65,7 +67,8 @@ final class NotificationQueue {
       @JsonInclude(NON_NULL) @Nullable String title,
       @JsonInclude(NON_NULL) @Nullable Priority priority,
       @JsonInclude(NON_NULL) @Nullable String recipient) {
-    /// An address that is tried again has a line of its own, so that it holds up nobody else.
+    /// Returns the name of the sending queue. An address that is being retried gets a queue of its
+    /// own, so that it does not delay other recipients.
     String line() {
       return recipient == null ? channel : channel + "@" + URLEncoder.encode(recipient, UTF_8);
     }
@@ -87,13 +90,13 @@ final class NotificationQueue {
 
   private final class Line {
     final @Nullable Channel channel;
-    final String name; // of the channel
+    final String name; // the channel's name
     final ChannelDelivery delivery;
     @Nullable Sending sending;
 
-    // The thread that sends writes these, before its answer is read.
-    volatile @Nullable String refusal; // that the delivery does not report
-    int warnings; // answers in a row
+    // The sending thread writes these fields before its result is read.
+    volatile @Nullable String refusal; // a refusal that `delivery` does not report
+    int warnings; // consecutive responses that risk a ban
     long pauseEndMillis;
 
     Line(String name, @Nullable Channel channel) {
@@ -109,10 +112,10 @@ final class NotificationQueue {
   private final DocumentCollection<Waiting> documents;
   private final Map<String, Line> lines = new ConcurrentHashMap<>();
   private final Executor threads;
-  private final List<Item> finished = new ArrayList<>(); // until the store has deleted them
+  private final List<Item> finished = new ArrayList<>(); // kept until the store has deleted them
   private final AtomicLong dropped = new AtomicLong();
 
-  /// @param threads run the sender
+  /// @param threads the executor that runs `sender`
   NotificationQueue(DocumentStore store, Clock clock, Sender sender, Executor threads) {
     this.store = store;
     this.clock = clock;
@@ -121,12 +124,12 @@ final class NotificationQueue {
     documents = new DocumentCollection<>(store, "notifications", Waiting.class);
   }
 
-  /// @param key a waiting sentence with the same one is replaced, so a value that swings fills
-  ///   nothing
+  /// @param key identifies the alarm. A pending notification with the same key is replaced, so that
+  ///   a flapping value cannot fill the queue
   void add(String channel, String key, String title, Priority priority, String text) {
     put(key, sentence(channel, title, priority, text, Duration.ZERO));
     if (documents.ids().contains(channel + "/" + key + END)) {
-      documents.drop(channel + "/" + key + END); // it would arrive after this
+      documents.drop(channel + "/" + key + END); // the old end would arrive after the new alarm
     }
   }
 
@@ -134,7 +137,9 @@ final class NotificationQueue {
     put(key + END, sentence(channel, title, Priority.LOW, text, pause));
   }
 
-  /// @return whether the end of this alarm was still in its pause
+  /// Withdraws the notification that an alarm has ended, if it is not due yet.
+  ///
+  /// @return whether a notification was withdrawn
   boolean withdrawEnd(String channel, String key) {
     String id = channel + "/" + key + END;
     Waiting end = documents.get(id);
@@ -163,7 +168,8 @@ final class NotificationQueue {
     return documents.isEmpty() && problems().isEmpty();
   }
 
-  /// Forgets what is finished. A node that no longer leads does this too.
+  /// Processes completed sends, and deletes the finished notifications. Also runs on a node that is
+  /// no longer the leader.
   void settle() {
     for (Line line : lines.values()) {
       Sending sending = line.sending;
@@ -194,7 +200,7 @@ final class NotificationQueue {
         "The channel {} missed the notification '{}': {}", sentence.channel, sentence.text, reason);
   }
 
-  /// @param named the channels that alarms name, which may not exist
+  /// @param named the channel names that alarms refer to. These channels may not exist
   void send(Map<String, Channel> channels, Set<String> named) {
     long now = store.logTimeMillis();
     Map<String, List<Item>> byLine =
@@ -226,7 +232,8 @@ final class NotificationQueue {
     return sentence.recipient == null || String.valueOf(channel.to()).contains(sentence.recipient);
   }
 
-  /// What is due, by line. Drops what is too old, or has no channel.
+  /// Returns the due notifications, grouped by [Waiting#line]. Drops notifications that are too old
+  /// or have no channel.
   private Map<String, List<Item>> waiting(Predicate<Waiting> isWanted, long now) {
     Map<String, List<Item>> byLine = new HashMap<>();
     for (var document : documents.all().entrySet()) {
@@ -284,7 +291,7 @@ final class NotificationQueue {
     }
   }
 
-  /// On the thread that has sent it.
+  /// Handles an e-mail that only some recipients got. Runs on the sending thread.
   private void onPartial(Item item, Notification.Partial partial) {
     Waiting sent = item.sentence();
     if (!partial.refused().isEmpty() || !store.hasFormat(FOURTH)) {
@@ -301,12 +308,12 @@ final class NotificationQueue {
     }
   }
 
-  /// The number of sentences that this node has given up, for all recipients or for some.
+  /// The number of notifications that this node has dropped, for all recipients or for some.
   long dropped() {
     return dropped.get();
   }
 
-  /// Ends the messages in flight. Their sentences stay in the store.
+  /// Cancels the messages in flight. Their notifications stay in the store.
   void cancel() {
     for (Line line : lines.values()) {
       if (line.sending != null) {
@@ -316,7 +323,7 @@ final class NotificationQueue {
     lines.clear();
   }
 
-  /// By channel.
+  /// Returns the current delivery problems, keyed by channel name.
   Map<String, String> problems() {
     Map<String, String> found = new HashMap<>();
     lines.forEach(

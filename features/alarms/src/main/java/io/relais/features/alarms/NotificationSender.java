@@ -16,9 +16,9 @@ import java.net.URI;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Hands a notification to the service of a channel.
+/// Sends a notification to a channel's service.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread; calls may block.
 final class NotificationSender {
   private final Taps taps;
   private final Duration httpTimeout;
@@ -30,20 +30,21 @@ final class NotificationSender {
     this.mailTimeout = mailTimeout;
   }
 
-  /// A message arrives twice if its answer comes too late. RFC 5321, 4.5.3.2.6, has the time for
-  /// mail.
+  /// Creates a sender with long timeouts, because a message is delivered twice if the response
+  /// arrives after the timeout. The mail timeout comes from RFC 5321, 4.5.3.2.6.
   static NotificationSender forAlarms(Taps taps) {
     return new NotificationSender(taps, Duration.ofMinutes(1), Duration.ofMinutes(10));
   }
 
-  /// For a person who waits.
+  /// Creates a sender for test messages. Its timeouts are short, because a user is waiting for the
+  /// result.
   static NotificationSender forTrials(Taps taps) {
     return new NotificationSender(taps, Duration.ofSeconds(15), Duration.ofSeconds(15));
   }
 
-  /// @return who has not got it, if others have; null: all have
-  /// @throws IOException with a reason that has no secret. It is a [NotificationException] if the
-  ///   service has answered
+  /// @return the recipients that did not get the message if only some got it, or null if all got it
+  /// @throws IOException with a message that contains no secrets. It is a [NotificationException]
+  ///   if the service has responded
   Notification.@Nullable Partial send(Channel channel, Notification message)
       throws IOException, InterruptedException {
     if (Channels.lacksSecret(channel)) {
@@ -76,7 +77,7 @@ final class NotificationSender {
               : requests.post(
                   endpoint.url(), "application/json", Json.MAPPER.writeValueAsBytes(body));
       if (!response.isSuccess()) {
-        // Telegram has a description, and Slack answers with one word.
+        // Telegram returns a description field, and Slack responds with a single word.
         String detail =
             response
                 .json()

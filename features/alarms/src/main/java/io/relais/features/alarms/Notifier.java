@@ -25,17 +25,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// On the leader, compares the active alarms with the [Incidents], and tells the channels what has
-/// begun and ended. It sleeps while there are none.
+/// On the leader, compares the active alarms with the [Incidents], and notifies the channels of
+/// alarms that have begun or ended. Sleeps while there are no alarms.
 ///
-/// Owner: the thread `relais-notifier` for [#step]. Any thread may call the other methods.
+/// Owner: the `relais-notifier` thread for [#step]. Any thread may call the other methods.
 final class Notifier implements Worker.Task {
   private static final Logger LOG = LoggerFactory.getLogger(Notifier.class);
 
-  /// An alarm about Relais has ended if it stays away this long, which a restart does not take.
+  /// A system alarm counts as ended once it has been inactive for this long, which is longer than a
+  /// restart takes.
   private static final long SETTLED_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
-  /// A series that is neither wrong nor normal for this long was deleted.
+  /// A series that has been neither in alarm nor normal for this long is assumed to be deleted.
   private static final long FORGOTTEN_MILLIS = TimeUnit.DAYS.toMillis(1);
 
   private static final Set<String> ON_VALUES =
@@ -51,7 +52,8 @@ final class Notifier implements Worker.Task {
   private final Incidents incidents;
   private final NotificationQueue queue;
 
-  /// Keeps a short alarm until the thread has seen it.
+  /// Holds each alarm until the notifier thread has processed it, so that a short-lived alarm is
+  /// not missed.
   private final Map<String, Active> unseen = new ConcurrentHashMap<>();
 
   private final AlarmFlapDetector returns = new AlarmFlapDetector();
@@ -72,9 +74,10 @@ final class Notifier implements Worker.Task {
     this.queue = queue;
   }
 
-  /// Called every second. Does not wait.
+  /// Receives the active alarms. Called every second, and does not block.
   ///
-  /// @param origins of the alarms on values, by subject. One of an earlier leader has none
+  /// @param origins the origins of the value alarms, keyed by subject. An alarm raised by an
+  ///   earlier leader has no origin
   /// @return whether a [#step] is needed
   boolean see(List<Alarm> active, Map<String, Trouble.Origin> origins) {
     activeKeys = active.stream().map(Incidents::key).collect(Collectors.toSet());
@@ -88,12 +91,12 @@ final class Notifier implements Worker.Task {
     return !unseen.isEmpty() || !incidents.open.isEmpty() || !queue.isIdle();
   }
 
-  /// Why channels fail, by their names. Only the leader knows.
+  /// Returns the delivery problems, keyed by channel name. Only the leader has this information.
   Map<String, String> problems() {
     return queue.problems();
   }
 
-  /// The channels that the alarms of rules name.
+  /// Returns the channel names that the alarms of data rules refer to.
   Set<String> named() {
     return conditions.stream()
         .flatMap(source -> source.channels().stream())
@@ -142,7 +145,7 @@ final class Notifier implements Worker.Task {
     Set<String> notified = new TreeSet<>(before == null ? Set.of() : before.told());
     for (String channel : notice.channels) {
       if (queue.withdrawEnd(channel, key)) {
-        notified.add(channel); // for its people, it has never ended
+        notified.add(channel); // the recipients never learned that the alarm had ended
       } else if (incidents.mutedUntil(key) == null && notified.add(channel)) {
         boolean isUrgent = origin != null || active.alarm.severity() == AlarmSeverity.CRITICAL;
         queue.add(
@@ -153,7 +156,7 @@ final class Notifier implements Worker.Task {
             sentence(key, active.alarm, notice, AlarmFormatter.of(all.get(channel))));
       }
     }
-    // The title of an alarm about Relais names the node that raised it first.
+    // The title of a system alarm names the node that raised it first.
     String title = before != null && origin == null ? before.title() : notice.title;
     var incident = new Incident(title, origin, notice.watch, notified);
     if (!incident.equals(before)) {

@@ -12,9 +12,10 @@ import java.time.Instant;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The metrics and alarms of plugins: one that fails, and nodes that have different ones.
+/// Provides the metrics of plugins, and raises an alarm if a plugin fails or if nodes have
+/// different plugins.
 ///
-/// Owner: the thread `relais-alarms`, which must not wait for other nodes.
+/// Owner: the `relais-alarms` thread, which must not block on other nodes.
 final class PluginWatch {
   private static final Duration FAILURE_SHOWN = Duration.ofMinutes(1);
   private static final int SECONDS_BETWEEN_COMPARISONS = 10;
@@ -58,7 +59,8 @@ final class PluginWatch {
           last != null && last.at().plus(FAILURE_SHOWN).isAfter(now) ? last.message() : null;
       alarms.see(NodeAlarm.PLUGIN_FAILING.kind, guard.name(), problem);
     }
-    // A node without plugins need not ask: the one that has some raises the alarm.
+    // A node without plugins need not query the others, because a node that has plugins raises the
+    // alarm.
     if (!own.isEmpty() && seconds++ % SECONDS_BETWEEN_COMPARISONS == 0) {
       Threads.light().name("relais-plugin-comparison").start(this::compare);
     }

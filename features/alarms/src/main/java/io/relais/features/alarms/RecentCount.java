@@ -1,8 +1,8 @@
 package io.relais.features.alarms;
 
-/// The newest values of a counter, one for each second.
+/// A sliding window of a counter's most recent values, one per second.
 ///
-/// Owner: the thread `relais-alarms`.
+/// Owner: the `relais-alarms` thread.
 final class RecentCount {
   private final long[] values;
   private long seen;

@@ -15,10 +15,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// The active alarms of the other nodes. They normally come from the [AlarmLog]. But a node that
-/// has stepped aside can neither store its own alarms nor read newer ones, so alarms from and for
-/// such a node are requested directly.
+/// has stepped aside can neither store its own alarms nor read newer ones. So other nodes query
+/// such a node directly, and it queries them directly.
 ///
-/// Owner: the thread `relais-alarms` calls [#refresh]. Any thread may call the other methods.
+/// Owner: the `relais-alarms` thread calls [#refresh]. Any thread may call the other methods.
 final class RemoteAlarms {
   /// The response of a node: its own active alarms.
   record Active(List<Alarm> alarms) {}
@@ -31,8 +31,8 @@ final class RemoteAlarms {
   private final Function<Set<String>, NodeAnswers<Active>> request;
   private volatile NodeAnswers<Active> responses = NONE;
 
-  /// @param stored the active alarms of the other nodes in the store
-  /// @param request queries some nodes, with a short timeout
+  /// @param stored supplies the other nodes' active alarms from the store
+  /// @param request queries the given nodes, with a short timeout
   RemoteAlarms(
       String localNode,
       Supplier<List<Alarm>> stored,
@@ -50,7 +50,8 @@ final class RemoteAlarms {
     if (nodes.remove(ownNode)) {
       nodes.addAll(otherNodes);
     }
-    // After a node has returned, its alarms would otherwise seem to end until they are stored.
+    // Keep querying a node that has rejoined until its alarms are stored. Otherwise they would seem
+    // to end.
     responses
         .byNode()
         .forEach(

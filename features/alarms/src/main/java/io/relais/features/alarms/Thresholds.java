@@ -21,20 +21,20 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Compares the measurements of a node with the section `alarms`. It gets counters once a second. A
-/// threshold of 0 turns its alarm off.
+/// Compares a node's measurements with the thresholds in the `alarms` section. Counters must be
+/// reported once per second. A threshold of 0 turns its alarm off.
 ///
-/// Owner: the thread `relais-alarms`.
+/// Owner: the `relais-alarms` thread.
 final class Thresholds {
   static final int RATE_SECONDS = 60;
 
-  private static final double CLEAR = 0.9; // of a threshold: what is below is good
+  private static final double CLEAR = 0.9; // a value below this fraction of its threshold is good
   private static final int QUIET_SECONDS = 3;
   private static final int SYNC_SECONDS = 10;
   private static final int QUOTED_CHARS_MAX = 200;
   private static final long CONTROL_CHARACTERS_MILLIS = TimeUnit.HOURS.toMillis(1);
 
-  /// A sample of what an alarm counts.
+  /// One example of the events that an alarm counts.
   record Cause(@Nullable String clientId, String reason) {}
 
   private final AlarmsConfiguration limits;
@@ -70,7 +70,7 @@ final class Thresholds {
         limits.connectionsPercent());
   }
 
-  /// @param max the value of 100 percent
+  /// @param max the value that corresponds to 100 percent
   private void percent(AlarmKind name, String unit, double value, double max, int limit) {
     if (limit == 0 || max <= 0) {
       return;
@@ -94,7 +94,7 @@ final class Thresholds {
         name, subject, value >= threshold, value < threshold * CLEAR, value, threshold, message);
   }
 
-  /// A moving average over about a minute.
+  /// Checks the CPU load, as a moving average over about a minute.
   void onCpu(double current) {
     cpuPercent += (current - cpuPercent) / (RATE_SECONDS / 3.0);
     if (limits.cpuPercent() > 0) {
@@ -119,7 +119,8 @@ final class Thresholds {
         () -> "%d MiB free on the disk of %s%s".formatted(freeBytes >> 20, folder, effect));
   }
 
-  /// The other nodes whose disks make this node refuse messages. Each is the subject of an alarm.
+  /// Raises an alarm for each other node whose full disk makes this node refuse messages. That node
+  /// is the alarm's subject.
   void onFullNodes(List<NodeProblem> problems) {
     List<@Nullable String> subjects = new ArrayList<>();
     subjects.add(null); // the disk of this node
@@ -223,7 +224,7 @@ final class Thresholds {
                 .formatted(quoted(requireNonNull(last).clientId()), quoted(last.topic())));
   }
 
-  /// With escapes in place of control characters.
+  /// Quotes a string, and replaces control characters with escape sequences.
   private static String quoted(String text) {
     var shown = new StringBuilder("'");
     text.codePoints()

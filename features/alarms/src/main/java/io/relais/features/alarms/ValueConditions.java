@@ -7,20 +7,20 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The conditions on values that users have defined. Any thread may ask.
+/// The alarm conditions that users have defined on values. May be called from any thread.
 public interface ValueConditions {
   AlarmKind OUT_OF_RANGE = AlarmKind.warning("value-out-of-range");
   AlarmKind MISSING = AlarmKind.warning("value-missing");
 
-  /// @param watch null if the alarm is about the whole condition, not a series
+  /// @param watch the watched series, or null if the alarm is about the whole condition
   record Condition(List<String> channels, Alarm.@Nullable Watch watch) {}
 
   /// @return null if the condition was deleted, or the device of the series was removed
   @Nullable Condition find(Trouble.Origin origin);
 
-  /// Whether the values of an earlier alarm are known to be in order.
+  /// Whether the values that caused an earlier alarm are known to be back to normal.
   boolean isNormal(Trouble.Origin origin);
 
-  /// The channels that any condition names.
+  /// Returns the channel names that any condition refers to.
   Set<String> channels();
 }

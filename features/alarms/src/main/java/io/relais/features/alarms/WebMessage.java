@@ -13,9 +13,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 
-/// A notification as the request that its service expects. Names in it stay plain text there.
+/// A notification in the form of the HTTP request that its service expects. Names are escaped, so
+/// that the service shows them as plain text.
 ///
-/// @param body a text, or what becomes JSON
+/// @param body a string, or an object that is sent as JSON
 /// @param hidden the secret part of the URL
 record WebMessage(String url, List<Endpoint.Header> headers, Object body, String hidden) {
   private static final String ZERO_WIDTH_SPACE = Character.toString(0x200B);
@@ -23,7 +24,8 @@ record WebMessage(String url, List<Endpoint.Header> headers, Object body, String
   static WebMessage forNtfy(Channel channel, Notification message) {
     String topic = requireNonNull(channel.to());
     List<Endpoint.Header> headers = new ArrayList<>(login(channel));
-    // RFC 2047, which ntfy would also find in a title that looks like it.
+    // Use RFC 2047 encoding for a title that is not plain ASCII or contains '=', which ntfy could
+    // mistake for that encoding.
     headers.add(
         header(
             "Title",
@@ -61,7 +63,8 @@ record WebMessage(String url, List<Endpoint.Header> headers, Object body, String
         token);
   }
 
-  /// Discord and Mattermost take the format of Slack, but read Markdown whatever `mrkdwn` says.
+  /// Builds a Slack request. Discord and Mattermost accept Slack's format too, but they interpret
+  /// Markdown regardless of `mrkdwn`.
   static WebMessage forSlack(Channel channel, Notification message) {
     String url = requireNonNull(channel.url());
     String path = URI.create(url).getRawPath();
@@ -79,7 +82,7 @@ record WebMessage(String url, List<Endpoint.Header> headers, Object body, String
         .replace("<", "<" + ZERO_WIDTH_SPACE);
   }
 
-  /// The name of a device must not become a link, or call everybody.
+  /// Inserts zero-width spaces, so that a device name cannot turn into a link or mention everybody.
   private static String withoutLinks(String text) {
     return text.replace("@", "@" + ZERO_WIDTH_SPACE).replace("://", ":" + ZERO_WIDTH_SPACE + "//");
   }
@@ -88,7 +91,8 @@ record WebMessage(String url, List<Endpoint.Header> headers, Object body, String
     return requireNonNull(channel.url()).replaceFirst("/?$", "/");
   }
 
-  /// As a prefix, the value is not taken for a secret.
+  /// Creates a header that has no secret. The value is passed as the header's prefix, so that it is
+  /// not treated as a secret.
   private static Endpoint.Header header(String name, String value) {
     return new Endpoint.Plain(name, value, new Secret(null, null));
   }
@@ -107,6 +111,6 @@ record WebMessage(String url, List<Endpoint.Header> headers, Object body, String
 
   @Override
   public String toString() {
-    return "WebMessage"; // no secret in logs
+    return "WebMessage"; // keeps secrets out of logs
   }
 }

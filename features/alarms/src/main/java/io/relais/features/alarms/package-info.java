@@ -1,4 +1,4 @@
-/// Alarms, and the channels that tell people about them.
+/// Alarms, and the channels that notify people of them.
 @NullMarked
 package io.relais.features.alarms;
 

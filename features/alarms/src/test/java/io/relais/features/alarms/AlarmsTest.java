@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// When alarms are raised and cleared.
+/// Tests when alarms are raised and cleared.
 class AlarmsTest {
   private static final AlarmKind DROPS = NodeAlarm.MESSAGES_DROPPED.kind;
 

@@ -24,8 +24,8 @@ import io.relais.telemetry.LastError;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// API calls that show how bridges and sources are doing. In a cluster the leader answers, because
-/// it runs them.
+/// The REST endpoints that show the status of bridges and sources. In a cluster, the leader
+/// responds, because it runs them.
 record ConnectorEndpoints(
     Connectors connectors,
     Store store,
@@ -78,7 +78,8 @@ record ConnectorEndpoints(
     if (bridge == null) {
       throw ApiException.notFound("There is no bridge '" + call.path("name") + "'");
     }
-    // Some brokers allow a user only one connection, so a second one would end that of the bridge.
+    // Some brokers allow only one connection per user, so a test connection would disconnect the
+    // bridge.
     var id = new Connector.Id(Connector.Kind.BRIDGE, call.path("name"));
     boolean isConnected =
         connectors.all().stream().anyMatch(status -> status.id().equals(id) && status.connected());

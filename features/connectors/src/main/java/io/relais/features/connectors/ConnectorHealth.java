@@ -41,7 +41,7 @@ final class ConnectorHealth {
     return found;
   }
 
-  /// @param sessions of bridges, by client ID, as far as they are known
+  /// @param sessions the sessions of bridges, keyed by client ID; may be incomplete
   static void measure(ConnectorStatus status, Map<String, KeptSession> sessions, Meters all) {
     String kind = status.id().kind().word();
     Meters meters = all.of(kind, status.id().name());

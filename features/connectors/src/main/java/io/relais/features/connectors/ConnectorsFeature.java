@@ -88,7 +88,8 @@ public final class ConnectorsFeature implements Feature, EntryTester {
     return entry instanceof Connector.Settings bridge ? bridge.test() : null;
   }
 
-  /// A store that hangs must not hold up the other metrics.
+  /// Reports the metrics. The session lookup has a timeout, so that a hung store does not delay the
+  /// other metrics.
   private void measure(Meters meters) {
     List<ConnectorStatus> running =
         connectors.all().stream().filter(ConnectorStatus::isOnDuty).toList();

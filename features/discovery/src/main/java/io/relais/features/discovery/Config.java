@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// An object in a discovery message. It knows the abbreviations of Home Assistant.
+/// A JSON object in a discovery message. Lookups also accept Home Assistant's abbreviated keys.
 ///
-/// @param shared has the keys of a whole device, of which its components inherit some
+/// @param shared the device-level object, from which a component inherits some keys
 record Config(@Nullable Object tree, @Nullable Config shared) {
   private static final Pattern SHARED =
       Pattern.compile("~|device|qos|availability.*|payload_.*available|(state|command)_topic");
@@ -57,7 +57,7 @@ record Config(@Nullable Object tree, @Nullable Config shared) {
           .map(pair -> pair.split("=", 2))
           .collect(Collectors.toUnmodifiableMap(parts -> parts[1], parts -> parts[0]));
 
-  /// @throws IllegalArgumentException if it is no JSON object
+  /// @throws IllegalArgumentException if `json` is not a JSON object
   static Config of(String json) {
     try {
       Object tree = JsonPayload.read(json, false);
@@ -90,14 +90,15 @@ record Config(@Nullable Object tree, @Nullable Config shared) {
     return text(path, "");
   }
 
-  /// Home Assistant writes a boolean as Python does.
+  /// Returns a payload string. Booleans are capitalized as in Python, because Home Assistant
+  /// formats them that way.
   String payload(String path, String otherwise) {
     return get(path) instanceof Boolean flag
         ? Entity.capitalized(flag.toString())
         : text(path, otherwise);
   }
 
-  /// With `~` replaced; empty: there is none.
+  /// Returns a topic with `~` expanded, or an empty string if there is none.
   String topic(String path) {
     return expanded(text(path));
   }
@@ -117,7 +118,7 @@ record Config(@Nullable Object tree, @Nullable Config shared) {
     return text(path).matches("(?i)true|1|yes|on");
   }
 
-  /// Whether the key is there with the value null, which switches off its default.
+  /// Whether the key is present with the value null, which turns off its default.
   boolean isNull(String key) {
     return get(key) == null
         && Stream.of(key, SHORT.getOrDefault(key, key)).anyMatch(Trees.members(tree)::containsKey);

@@ -27,18 +27,19 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/// Reads values and availability from the last messages. It parses each template once, and each
-/// message once for a device.
+/// Reads values and availability from the last messages. Each template is parsed once, and each
+/// message once per device.
 ///
-/// Owner: one look at some devices.
+/// Owner: the caller, for a single pass over some devices.
 final class CurrentValues {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
   private static final int PARSED_MAX = 256;
 
-  /// What a message says about an entity.
+  /// An entity's value, as read from a message.
   ///
-  /// @param value null: it is unknown
-  /// @param heard null: no message has said anything
+  /// @param value the value, or null if it is unknown
+  /// @param heard the message that the reading comes from, or null if no message has reported on
+  ///   the entity
   record Reading(
       @Nullable JsonNode value,
       @Nullable String problem,
@@ -49,7 +50,8 @@ final class CurrentValues {
     }
   }
 
-  /// @param millis of its message; 0: there is none; -1: it cannot be read, so it may be the latest
+  /// @param millis the time of the message; 0 if there is no message; -1 if the signal cannot be
+  ///   read, so that it might be the latest
   /// @param problem why a signal cannot be read
   record Verdict(Availability availability, long millis, @Nullable String problem) {}
 
@@ -71,12 +73,12 @@ final class CurrentValues {
         .orElse(null);
   }
 
-  /// Whether a result of this look has come from this message.
+  /// Whether any result returned by this object has come from the given message.
   boolean hasNeeded(LastMessage message) {
     return needed.contains(message.payload());
   }
 
-  /// Why no message can give it a value; null: one can.
+  /// Returns why no message could ever give the entity a value, or null if a message could.
   @Nullable String whyUnreadable(Entity entity) {
     try {
       for (ValueSource source : entity.sources()) {
@@ -119,11 +121,13 @@ final class CurrentValues {
     return last == null ? List.of() : last.all();
   }
 
-  /// As in Home Assistant, a message without the value leaves the one before.
+  /// Returns an entity's current value. As in Home Assistant, a message that lacks the value leaves
+  /// the previous value in place.
   Reading of(Entity entity) {
     var found = new Reading(null, null, "", null);
     for (ValueSource source : entity.sources()) {
-      // The value from the start of a Tasmota only counts until its first report.
+      // The value that a Tasmota device announces at startup counts only until its first state
+      // report.
       if (!source.isDiscoveryMessage()
           || (found.heard == null && messages.get(entity.topic()) == null)) {
         Reading reading = of(entity, source);
@@ -194,7 +198,8 @@ final class CurrentValues {
     return JSON.stringNode(Entity.label(text));
   }
 
-  /// What its availability topics say. What cannot be read never counts as online.
+  /// Returns the availability that a device's availability topics report. An unreadable signal
+  /// never counts as online.
   Verdict of(Liveness liveness) {
     List<Verdict> all =
         liveness.signals().stream()
@@ -227,7 +232,8 @@ final class CurrentValues {
       Template template = template(signal.source());
       for (LastMessage message : heard(signal.source())) {
         String text = render(template, message);
-        // Only a JSON object can be about something else.
+        // Only a JSON object may lack the value because it reports something else. Any other
+        // payload counts.
         if (!text.isEmpty() || !message.text().startsWith("{")) {
           needed.add(message.payload());
           Availability meant = signal.meanings().get(text);

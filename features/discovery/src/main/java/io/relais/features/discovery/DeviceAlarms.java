@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// Ends the alarms of devices that are removed or that withdraw their discovery messages, and
 /// resumes the alarms of devices that are announced again.
 ///
-/// Owner: one worker for [#step]. Any thread that may wait can call the other methods.
+/// Owner: one worker for [#step]. The other methods may be called from any thread, and may block.
 final class DeviceAlarms {
   /// Zigbee2MQTT withdraws a renamed device and announces it again a few seconds later.
   private static final Duration GRACE = Duration.ofSeconds(10);
@@ -29,7 +29,8 @@ final class DeviceAlarms {
   private final DeviceChoices choices;
   private final Clock clock;
   private final EndedAlarms ended;
-  private final Map<String, Withdrawal> withdrawals = new ConcurrentHashMap<>(); // by device ID
+  // keyed by device ID
+  private final Map<String, Withdrawal> withdrawals = new ConcurrentHashMap<>();
   private volatile Map<String, DeviceAnnouncement> known = Map.of();
 
   DeviceAlarms(DocumentStore store, Discovery discovery, DeviceChoices choices, Clock clock) {
@@ -40,7 +41,7 @@ final class DeviceAlarms {
     ended = new EndedAlarms(store);
   }
 
-  /// Notes the names of devices that are about to be removed, before these names are forgotten.
+  /// Captures the names of devices that are about to be removed, while these names are still known.
   List<Withdrawal> withdrawalsOf(List<DeviceAnnouncement> devices) {
     return devices.stream().map(this::withdrawalOf).toList();
   }
@@ -65,9 +66,10 @@ final class DeviceAlarms {
     ended.end(endings);
   }
 
-  /// Every node notes withdrawals, so that a new leader can finish them.
+  /// Tracks withdrawn devices. This runs on every node, so that a new leader can complete pending
+  /// withdrawals.
   ///
-  /// @return whether a withdrawal still waits for its grace period
+  /// @return whether any withdrawal is still in its grace period
   boolean step() {
     long now = store.logTimeMillis();
     Map<String, DeviceAnnouncement> current = discovery.inventory().devices();
@@ -102,7 +104,8 @@ final class DeviceAlarms {
     return !withdrawals.isEmpty();
   }
 
-  /// Being in the inventory is not enough, because the removal may not have reached this node yet.
+  /// Whether the device was announced again after its alarms were ended. Being in the inventory is
+  /// not enough, because the removal may not have reached this node yet.
   private boolean isAnnouncedAfter(@Nullable DeviceAnnouncement device, Ending ending) {
     return device != null
         && device.configs().stream()
@@ -111,7 +114,8 @@ final class DeviceAlarms {
             .anyMatch(config -> config.millis() > ending.logTimeMillis());
   }
 
-  /// A device that is announced, or was until a moment ago.
+  /// Returns the announcement of a device that is in the inventory or has only just left it, or
+  /// null.
   @Nullable DeviceAnnouncement lastAnnouncement(String deviceId) {
     DeviceAnnouncement device =
         discovery.inventory().devices().getOrDefault(deviceId, known.get(deviceId));
@@ -130,12 +134,12 @@ final class DeviceAlarms {
     return last == null ? null : choices.name(last);
   }
 
-  /// The IDs of the devices whose withdrawal waits for its grace period.
+  /// The IDs of the devices whose withdrawal is still in its grace period.
   Set<String> withdrawing() {
     return Set.copyOf(withdrawals.keySet());
   }
 
-  /// By device ID.
+  /// Returns the records of ended alarms, keyed by device ID.
   Map<String, Ending> endings() {
     return ended.all();
   }

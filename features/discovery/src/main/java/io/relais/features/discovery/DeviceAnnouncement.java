@@ -10,11 +10,12 @@ import java.util.stream.Stream;
 
 /// What discovery messages say about a device, or about a part of it.
 ///
-/// @param name empty: another part may have it
-/// @param room the one that it suggests; empty: none
-/// @param configs the topics of these messages
-/// @param availability it is online if one of these says so
-/// @param commandTopics also of what Relais cannot switch, like a lock
+/// @param name the device's name. Empty if this part has none; another part may supply it
+/// @param room the room that the device suggests, or an empty string
+/// @param configs the topics of the discovery messages
+/// @param availability the device is online if any element of this list reports that
+/// @param commandTopics all command topics, including those of entities that Relais cannot control,
+///   such as a lock
 record DeviceAnnouncement(
     String id,
     String name,
@@ -102,9 +103,9 @@ record DeviceAnnouncement(
         .map(Liveness.Signal::source);
   }
 
-  /// Whether its name, model or ID fits, ignoring case.
+  /// Whether the device's name, model or ID matches a pattern, ignoring case.
   ///
-  /// @param pattern in which `*` is any text
+  /// @param pattern a pattern in which `*` matches any text
   boolean fits(String pattern) {
     String[] parts = ("\n" + pattern + "\n").toLowerCase(Locale.ROOT).split("\\*", -1);
     return Stream.of(name, model, id.substring(id.indexOf(':') + 1), id)

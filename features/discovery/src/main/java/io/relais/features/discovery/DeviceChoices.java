@@ -21,24 +21,25 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What people have decided about devices. It is stored for the whole cluster.
+/// The settings that users have chosen for discovered devices. They are stored for the whole
+/// cluster.
 ///
-/// Owner: any thread that may wait. Limits: [#LIST_MAX] patterns, and as many filters.
+/// Owner: any thread; calls may block. Limits: [#LIST_MAX] ignore patterns, and as many filters.
 final class DeviceChoices {
   static final String DEVICES = "discovery-devices";
   static final String LISTS = "discovery-lists";
   private static final int LIST_MAX = 200;
 
-  /// @param name empty: the announced one
-  /// @param room null: the suggested one
-  /// @param confirmed the fingerprints of commands, by entity
+  /// @param name the chosen name, or an empty string to use the announced name
+  /// @param room the chosen room, or null to use the suggested room
+  /// @param confirmed the fingerprints of the confirmed commands, keyed by entity ID
   record Choice(
       String name, @Nullable String room, boolean hidden, Map<String, String> confirmed) {}
 
   private final DocumentCollection<Choice> devices;
   private final DocumentCollection<String[]> lists;
-  private final DocumentCollection<String> owners; // by rule
-  private final DocumentCollection<Boolean> automatic; // by rule
+  private final DocumentCollection<String> owners; // device ID, keyed by rule name
+  private final DocumentCollection<Boolean> automatic; // keyed by rule name
   private final Supplier<List<Rule>> dataRules;
   private final Supplier<List<Board.Tile>> tiles;
 
@@ -56,7 +57,7 @@ final class DeviceChoices {
     return requireNonNullElse(devices.get(device.id()), new Choice("", null, false, Map.of()));
   }
 
-  /// Whether somebody has named, moved, hidden or switched this device.
+  /// Whether a user has renamed, moved, hidden or controlled this device.
   boolean has(String deviceId) {
     return devices.ids().contains(deviceId);
   }
@@ -111,7 +112,7 @@ final class DeviceChoices {
         pattern -> pattern.isBlank() ? "is empty; write a pattern like Toyota-*" : null);
   }
 
-  /// The filters below which values get a history by themselves.
+  /// The topic filters whose matching device values are recorded in the history automatically.
   List<String> recorded() {
     return list("filters");
   }
@@ -120,7 +121,7 @@ final class DeviceChoices {
     putList("filters", filters, Topics::problemWithFilter);
   }
 
-  /// The sinks that also get the values below the [#recorded] filters.
+  /// The sinks that also receive the values that match the [#recorded] filters.
   List<String> sinks() {
     return list("sinks");
   }
@@ -155,7 +156,8 @@ final class DeviceChoices {
     return new DeviceRules(dataRules.get(), owners.all());
   }
 
-  /// Notes that a new rule is that of a device, and forgets the rules that are deleted.
+  /// Records that a new rule belongs to a device, and removes the ownership records of deleted
+  /// rules.
   void own(String rule, DeviceAnnouncement device, boolean isAutomatic) {
     Set<String> names = dataRules.get().stream().map(Rule::name).collect(Collectors.toSet());
     for (DocumentCollection<?> collection : List.of(owners, automatic)) {
@@ -170,7 +172,8 @@ final class DeviceChoices {
     owners.put(rule, device.id());
   }
 
-  /// Forgets the devices of deleted rules, so that a new rule with such a name belongs to nobody.
+  /// Removes the ownership records of deleted rules, so that a new rule with the same name has no
+  /// owner.
   void disown(List<String> rules) {
     owners.dropAll(rules);
     automatic.dropAll(rules);

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /// A message that an action publishes. An action can have several.
 ///
-/// @param template gives the payload. It gets `level`, in percent
+/// @param template renders the payload from the variable `level`, which is a percentage
 record DeviceCommand(Action action, String topic, String template, int qos, boolean retain) {
   DeviceCommand {
     Config.require(
@@ -21,7 +21,7 @@ record DeviceCommand(Action action, String topic, String template, int qos, bool
         "A command topic has more than 512 characters");
   }
 
-  /// A template that gives this payload.
+  /// Returns a template that always renders the given payload.
   static String fixed(String payload) {
     return "{{ " + quoted(payload) + " }}";
   }

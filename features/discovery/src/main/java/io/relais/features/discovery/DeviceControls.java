@@ -20,10 +20,11 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Sends commands to devices. A discovery message can name any topic and payload, so a "lamp" could
-/// aim at a lock. Therefore nothing is sent until a person has confirmed exactly these commands.
+/// Sends commands to devices. A discovery message can name any topic and payload, so a device that
+/// claims to be a lamp could in fact control a lock. Therefore nothing is sent until a user has
+/// confirmed the exact commands.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread; calls may block.
 final class DeviceControls {
   private static final int EXAMPLE_LEVEL = 50;
   private static final int SHARED_MAX = 5;
@@ -69,7 +70,7 @@ final class DeviceControls {
     return all;
   }
 
-  /// @param audit hears of the messages before they leave
+  /// @param audit receives the messages before they are published
   List<DeviceControl.Sent> send(
       DeviceAnnouncement device,
       DeviceControl.Request request,

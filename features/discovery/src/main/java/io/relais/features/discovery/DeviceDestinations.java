@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends the values of devices to sinks, tagged with the name and the room of each device.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread; calls may block.
 record DeviceDestinations(
     DocumentStore store, Discovery discovery, DeviceChoices choices, DeviceRuleEditor editor) {
 
@@ -47,8 +47,8 @@ record DeviceDestinations(
     return choices.sinks().stream().filter(editor.sinks()::contains).toList();
   }
 
-  /// Applies a new choice to the rules of all recorded devices. A rule keeps the sinks that
-  /// somebody has added to that rule alone.
+  /// Applies a new selection of sinks to the rules of all recorded devices. A rule keeps any sinks
+  /// that were added to it individually.
   void choose(@Nullable Call call, List<String> sinks) {
     List<String> before = choices.sinks();
     List<String> deselected = before.stream().filter(sink -> !sinks.contains(sink)).toList();
@@ -59,7 +59,8 @@ record DeviceDestinations(
     }
   }
 
-  /// The automatic rules, and the other rules of devices that lie below the recorded filters.
+  /// Returns the automatic rules, and the other device rules whose topics the recorded filters
+  /// cover.
   private List<Rule> recorded(DeviceRules rules) {
     List<String> filters = choices.recorded();
     return rules.all.stream()
@@ -116,7 +117,8 @@ record DeviceDestinations(
     editor.setDestinations(call, destinations);
   }
 
-  /// Names a rule that lacks a chosen sink because it is declared in a file.
+  /// Returns a message about a rule that lacks a selected sink because it is declared in a file, or
+  /// null if there is no such rule.
   @Nullable String problem() {
     List<String> sinks = chosen();
     return sinks.isEmpty()

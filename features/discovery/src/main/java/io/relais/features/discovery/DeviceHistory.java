@@ -26,20 +26,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Begins the history of a device if somebody asks. On the leader, it also does so for all values
-/// below the filters that an administrator has chosen.
+/// Starts recording a device's history on request. On the leader, it also starts recording all
+/// values that match the filters that an administrator has chosen.
 ///
-/// Owner: its lock. Limits: [#DEVICES_A_STEP].
+/// Owner: any thread; guarded by this object's lock. Limits: [#DEVICES_PER_STEP] devices per step.
 final class DeviceHistory implements Worker.Task {
   private static final long CURRENT_MILLIS = TimeUnit.HOURS.toMillis(1);
   private static final int DEVICES_A_STEP = 50;
   private static final Duration PAUSE = Duration.ofSeconds(30);
 
-  /// The data rules of the node.
+  /// Access to the node's data rules.
   interface Recorder {
-    /// @param call null: nobody has asked for this one
-    /// @param sinks where a new rule sends its points besides the history
-    /// @param sinkTags the tags that sinks get with the points of a new rule
+    /// @param call the API request, or null if the rule is created automatically
+    /// @param sinks where a new rule sends its points, in addition to the history
+    /// @param sinkTags the tags that sinks receive with the points of a new rule
     void put(
         @Nullable Call call,
         RulePlan.Wanted rule,
@@ -67,7 +67,7 @@ final class DeviceHistory implements Worker.Task {
     this.recorder = recorder;
   }
 
-  /// @param sinks are added to the destinations of the device's rules
+  /// @param sinks the sinks to add to the destinations of the device's rules
   synchronized void keep(@Nullable Call call, DeviceAnnouncement device, List<String> sinks) {
     destinations.check("sink", sinks);
     put(call, device, plan(choices.rules(), device, unused -> true), sinks, false);
@@ -77,7 +77,7 @@ final class DeviceHistory implements Worker.Task {
     }
   }
 
-  /// @param sinks null: the choice of sinks does not change
+  /// @param sinks the new selection of sinks, or null to leave the selection unchanged
   synchronized void keepBelow(
       @Nullable Call call, @Nullable List<String> filters, @Nullable List<String> sinks) {
     if (!store.hasFormat(ClusterFormats.FOURTH)) {
@@ -88,7 +88,7 @@ final class DeviceHistory implements Worker.Task {
     if (sinks != null) {
       destinations.choose(call, sinks.stream().distinct().toList());
     }
-    var unused = step(); // so that a home is complete when the answer comes
+    var unused = step(); // so that a typical home is fully set up before the response
     discovery.onChosen(false); // wakes the worker for the devices beyond the first step
   }
 
@@ -160,7 +160,8 @@ final class DeviceHistory implements Worker.Task {
     }
   }
 
-  /// A rule begins with the recent values, because many sensors seldom send.
+  /// Returns the recent messages with which a new rule is seeded, because many sensors report only
+  /// rarely.
   private List<Message> current(List<Entity> entities) {
     var values = new CurrentValues(discovery.messages);
     long since = store.logTimeMillis() - CURRENT_MILLIS;
@@ -188,7 +189,7 @@ final class DeviceHistory implements Worker.Task {
         .toList();
   }
 
-  /// Deletes the rules of these devices, unless a person has asked for them or uses them.
+  /// Deletes the rules of these devices, unless a user has requested or is using them.
   synchronized void end(List<DeviceAnnouncement> devices) {
     Set<String> used = choices.selection().used();
     DeviceRules rules = choices.rules();
@@ -199,13 +200,14 @@ final class DeviceHistory implements Worker.Task {
             .map(Rule::name)
             .toList();
     recorder.drop(unusedRules);
-    // The node keeps a rule that has moved to the configuration.
+    // A rule that has moved to the configuration is not deleted, so it keeps its owner.
     Set<String> remaining =
         choices.rules().all.stream().map(Rule::name).collect(Collectors.toSet());
     choices.disown(unusedRules.stream().filter(rule -> !remaining.contains(rule)).toList());
   }
 
-  /// Filters that cover the values of today's devices: up to the first level that is no wildcard.
+  /// Suggests filters that cover the values of the current devices. Each keeps a topic up to its
+  /// first non-wildcard level.
   List<String> proposed() {
     return discovery.inventory().devices().values().stream()
         .flatMap(device -> device.entities().stream())

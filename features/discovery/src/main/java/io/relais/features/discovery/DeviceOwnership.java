@@ -23,10 +23,10 @@ import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the tiles, data rules and alarms of a device in line with the device when it is renamed,
-/// moved or removed.
+/// Keeps a device's tiles, data rules and alarms in sync when the device is renamed, moved or
+/// removed.
 ///
-/// Owner: its worker for [#step]. Any thread that may wait can call the other methods.
+/// Owner: its worker for [#step]. The other methods may be called from any thread, and may block.
 final class DeviceOwnership implements Worker.Task {
   private static final Logger LOG = LoggerFactory.getLogger(DeviceOwnership.class);
   private static final Duration PAUSE = Duration.ofSeconds(1);
@@ -54,7 +54,7 @@ final class DeviceOwnership implements Worker.Task {
     try {
       boolean isWaiting = alarms.step();
       if (store.leads() && store.hasQuorum()) {
-        destinations.updateTags(); // a device can announce another name or room
+        destinations.updateTags(); // a device may announce a new name or room
       }
       return isWaiting ? PAUSE : Worker.UNTIL_WOKEN;
     } catch (ApiException | RejectedExecutionException e) {
@@ -67,7 +67,7 @@ final class DeviceOwnership implements Worker.Task {
     return new DeviceResourceFinder(discovery.inventory(), choices, alarms, tiles, editor);
   }
 
-  /// Renames, moves or hides a device. Its tiles and the tags of its sinks follow.
+  /// Renames, moves or hides a device, and updates its tiles and sink tags to match.
   synchronized void change(DeviceAnnouncement device, DeviceChange change) {
     DeviceTiles.Label before = label(device);
     choices.change(device, change);
@@ -88,7 +88,7 @@ final class DeviceOwnership implements Worker.Task {
     tiles.remove(tile -> deviceId.equals(belongings.ownerOf(tile)));
   }
 
-  /// Deletes the rules of a device, and its alarms in shared rules, unless they are declared.
+  /// Deletes a device's rules, and its alarms in shared rules, unless they are declared in a file.
   void removeRules(Call call, DeviceBelongings device) {
     Set<String> ruleNames =
         device.rules().stream()

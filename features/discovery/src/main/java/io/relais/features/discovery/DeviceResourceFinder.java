@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the tiles, data rules and alarms of devices, including devices that were removed.
 ///
-/// Owner: one call of the API.
+/// Owner: one API request.
 final class DeviceResourceFinder {
   private final Map<String, DeviceAnnouncement> announced;
   private final DeviceAlarms alarms;
@@ -33,7 +33,7 @@ final class DeviceResourceFinder {
   private final Map<String, Ending> endings;
   private final Map<String, Rule> rulesByName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
-  /// By device ID, then by board.
+  /// The tiles, keyed by device ID and then by board name.
   private final Map<String, Map<String, List<Board.Tile>>> tilesByDevice = new HashMap<>();
 
   DeviceResourceFinder(
@@ -63,13 +63,14 @@ final class DeviceResourceFinder {
     }
   }
 
-  /// The device that a tile names, or else the device whose own rule the tile shows.
+  /// Returns the ID of the device that a tile names, or else of the device that exclusively owns
+  /// the tile's rule. Null if there is neither.
   @Nullable String ownerOf(Board.Tile tile) {
     Rule rule = rulesByName.get(tile.measurement());
     return tile.device() == null && rule != null ? rules.exclusiveOwner(rule) : tile.device();
   }
 
-  /// The IDs of the devices that are no longer announced, but still have belongings.
+  /// The IDs of the devices that are no longer announced, but still have tiles, rules or alarms.
   NavigableSet<String> leftovers() {
     NavigableSet<String> ids = new TreeSet<>(tilesByDevice.keySet());
     ids.addAll(endings.keySet());

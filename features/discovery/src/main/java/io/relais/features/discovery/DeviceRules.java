@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the data rules that keep the history of a device.
+/// Finds the data rules that record a device's history.
 ///
-/// Owner: one look at some devices.
+/// Owner: the caller, for a single pass over some devices.
 final class DeviceRules {
   private record Known(Rule rule, NamedFilter filter) {
     Known(Rule rule) {
@@ -27,15 +27,16 @@ final class DeviceRules {
     }
   }
 
-  /// @param isCurrent whether it has the unit and the meaning that the device announces today
+  /// @param isCurrent whether the stored field has the unit and the meaning that the device
+  ///   currently announces
   record Found(StoredField stored, Rule.Mapping field, boolean isCurrent) {}
 
   final List<Rule> all;
   private final Map<String, String> owners;
   private final Map<String, List<Rule>> byOwner;
-  private final Map<String, List<Known>> known = new HashMap<>(); // by owner
+  private final Map<String, List<Known>> known = new HashMap<>(); // keyed by owning device ID
 
-  /// @param owners the devices for which rules were made, by rule
+  /// @param owners the ID of the device for which each rule was created, keyed by rule name
   DeviceRules(List<Rule> rules, Map<String, String> owners) {
     all = rules;
     this.owners = owners;
@@ -51,7 +52,8 @@ final class DeviceRules {
     return byOwner.getOrDefault(device.id(), List.of());
   }
 
-  /// The device that a rule was made for, unless its filter was widened to cover several series.
+  /// Returns the ID of the device that a rule was created for. Null if there is none, or if the
+  /// rule's filter was widened to cover several series.
   @Nullable String exclusiveOwner(Rule rule) {
     String owner = owners.get(rule.name());
     return owner != null && new NamedFilter(rule.filter()).tags().isEmpty() ? owner : null;
@@ -74,7 +76,7 @@ final class DeviceRules {
                 .toList());
   }
 
-  /// @return null if no rule stores it
+  /// @return null if no rule stores the entity's value
   @Nullable Found find(DeviceAnnouncement device, Entity entity) {
     for (String owner : entity.sources().isEmpty() ? List.<String>of() : List.of(device.id(), "")) {
       for (Known candidate : known(owner)) {
@@ -144,7 +146,7 @@ final class DeviceRules {
     return new Found(new StoredField(match.rule.name(), field.name(), tags), field, isCurrent);
   }
 
-  /// Whether a rule reads none of its topics, as after it got another name.
+  /// Whether a rule reads none of the device's topics, for example because the device was renamed.
   static boolean isDetached(Rule rule, DeviceAnnouncement device) {
     Set<String> topics = device.stateTopics().collect(Collectors.toSet());
     return rule.fields().stream()
@@ -174,8 +176,8 @@ final class DeviceRules {
     return found;
   }
 
-  /// The recorded measurements and the fields with an alarm that it no longer announces, as after a
-  /// start without a probe.
+  /// Returns the recorded fields that have a unit or an alarm, and that the device no longer
+  /// announces, for example because it started without one of its sensors.
   List<String> lost(DeviceAnnouncement device, Set<StoredField> announced) {
     Set<ValueSource> sources =
         device.entities().stream()

@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Finds the series that only one device writes to, in its own data rules and in shared ones.
+/// Finds the series that only one device writes to, both in its own data rules and in shared rules.
 ///
-/// Owner: one look at some devices.
+/// Owner: the caller, for a single pass over some devices.
 final class DeviceSeries {
-  /// Stands for the alarms that name no field.
+  /// A placeholder field name that represents alarms without a field.
   private static final String ANY_FIELD = "";
 
   private record SharedRule(Rule rule, NamedFilter filter) {}
@@ -35,7 +35,7 @@ final class DeviceSeries {
   private final List<SharedRule> shared;
   private final Map<String, Map<Map<String, String>, Writers>> writersByRule = new HashMap<>();
 
-  /// @param announced the devices whose alarms must go on
+  /// @param announced the devices whose alarms must stay in effect
   DeviceSeries(DeviceRules rules, Collection<DeviceAnnouncement> announced) {
     this.rules = rules;
     this.announced = announced;
@@ -70,8 +70,8 @@ final class DeviceSeries {
     return found;
   }
 
-  /// Whether no announced device writes to the series of a removed device. A replacement often gets
-  /// the same topics, and then the alarms are its own.
+  /// Whether no announced device writes to the series of a removed device. A replacement device
+  /// often gets the same topics, and the alarms then belong to the replacement.
   boolean isUnused(Selector selector) {
     String field = requireNonNullElse(selector.field(), ANY_FIELD);
     return shared.stream()
@@ -107,7 +107,8 @@ final class DeviceSeries {
     return bySeries;
   }
 
-  /// The fields that a rule stores for a device, by the tags that its topics give.
+  /// Returns the fields that a rule stores for a device, keyed by the tags extracted from the
+  /// device's topics.
   private static Map<Map<String, String>, Set<String>> fieldsBySeries(
       SharedRule sharedRule, DeviceAnnouncement device) {
     Map<Map<String, String>, Set<String>> found = new HashMap<>();
@@ -115,7 +116,8 @@ final class DeviceSeries {
       for (ValueSource source : entity.sources()) {
         if (sharedRule.filter.matches(source.topic())) {
           NamedFilter.Match match = sharedRule.filter.read(source.topic());
-          // A wildcard in the device's topic, as for any gateway, stands for all values of a tag.
+          // A wildcard in the device's topic, such as one that matches any gateway, covers all
+          // values of that tag.
           Map<String, String> tags = new HashMap<>(match.tags());
           if (tags.values().removeIf("+"::equals) && tags.isEmpty()) {
             continue;

@@ -25,10 +25,10 @@ import tools.jackson.databind.node.BooleanNode;
 ///
 /// Owner: any thread.
 final class DeviceStates {
-  /// Radio sensors send every few minutes.
+  /// Radio sensors report every few minutes.
   private static final long SILENT_MILLIS = TimeUnit.MINUTES.toMillis(15);
 
-  /// Zigbee sensors on batteries send at least once an hour.
+  /// Battery-powered Zigbee sensors report at least once an hour.
   private static final long STALE_MILLIS = TimeUnit.HOURS.toMillis(2);
 
   private static final long SLEEP_MILLIS_MAX = TimeUnit.HOURS.toMillis(25);
@@ -36,11 +36,12 @@ final class DeviceStates {
       Set.of("moisture", "smoke", "gas", "carbon_monoxide", "problem", "safety");
   private static final double LOW_BATTERY_PERCENT = 20;
 
-  /// Homie has no device classes, so the IDs of its properties count too.
+  /// Matches the device class of a battery. Homie has no device classes, so this also matches Homie
+  /// property IDs.
   private static final Pattern BATTERY = Pattern.compile("battery(-?(level|low|percent(age)?))?");
 
-  /// @param clientId the client that carries its messages
-  /// @param seenMillis of its last value; 0: there is none
+  /// @param clientId the client that publishes the device's messages
+  /// @param seenMillis the time of the device's last value, or 0 if there is none
   record OfDevice(
       Availability availability,
       @Nullable String problem,
@@ -49,7 +50,7 @@ final class DeviceStates {
       boolean isSilentSinceStart,
       boolean isGhost) {}
 
-  /// @param millis of its message; 0: there is none
+  /// @param millis the time of the message that contained the value, or 0 if there is none
   record OfEntity(
       ValueStatus status, @Nullable JsonNode value, long millis, @Nullable String problem) {}
 
@@ -59,7 +60,7 @@ final class DeviceStates {
   private final Duration ghostAfter;
   private final long startMillis;
 
-  /// @param connected whether the client with an ID is connected to any node
+  /// @param connected tests whether the client with a given ID is connected to any node
   DeviceStates(
       Discovery discovery,
       LongSupplier logTimeMillis,
@@ -104,7 +105,7 @@ final class DeviceStates {
     } else if (reported.availability() != ONLINE) {
       availability = reported.availability();
     } else if (!isConnected && millis(any) < startMillis) {
-      availability = OFFLINE; // after a power cut, a retained "online" can be older than the cut
+      availability = OFFLINE; // a retained "online" may date from before a power cut
     } else {
       availability =
           reportsItself || isWithin(seen, Math.max(expiresMillis, STALE_MILLIS)) ? ONLINE : UNKNOWN;
@@ -123,7 +124,8 @@ final class DeviceStates {
             && !isWithin(silentSince, ghostAfter.toMillis()));
   }
 
-  /// A gateway that is online says nothing about the devices behind it.
+  /// Whether the device reports its own availability. A shared availability topic does not count,
+  /// because an online gateway says nothing about the devices behind it.
   private boolean reportsItself(DeviceAnnouncement device, CurrentValues values) {
     Map<String, Long> users = discovery.inventory().topics();
     Stream<String> deviceTopics =
@@ -171,7 +173,7 @@ final class DeviceStates {
             : reading.value();
     ValueStatus status;
     if (BooleanNode.TRUE.equals(value) && HAZARDS.contains(entity.deviceClass())) {
-      status = ValueStatus.HAZARD; // also offline: the fire may have reached it
+      status = ValueStatus.HAZARD; // even when offline: the fire may have destroyed the sensor
     } else if (availability == OFFLINE) {
       status = ValueStatus.OFFLINE;
     } else if (value == null && !entity.sources().isEmpty()) {
@@ -188,8 +190,8 @@ final class DeviceStates {
     return new OfEntity(status, value, reading.millis(), reading.problem());
   }
 
-  /// Whether any battery of a device says that it is low, or has little charge left. A voltage says
-  /// neither without the type of the battery.
+  /// Whether any battery of a device reports that it is low, or has little charge left. Voltages
+  /// are ignored, because they mean nothing without the battery type.
   static boolean hasLowBattery(DeviceAnnouncement device, CurrentValues values) {
     for (Entity entity : device.entities()) {
       JsonNode value =
@@ -213,7 +215,8 @@ final class DeviceStates {
         && !entity.deviceClass().equals("target");
   }
 
-  /// A device that is online may report only changes, but a temperature always has some.
+  /// Whether a measured value is outdated. An online device may report only changes, so silence is
+  /// normal, except for a temperature, which always fluctuates.
   private boolean isStale(
       Entity entity, long millis, Availability availability, CurrentValues values) {
     boolean isLeftOut = heardMillis(entity, values) - millis > SILENT_MILLIS;

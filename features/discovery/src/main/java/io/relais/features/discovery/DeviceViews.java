@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread.
 ///
-/// @param watches the alarms on values that are active
+/// @param watches supplies the active value alarms
 record DeviceViews(
     DocumentStore store,
     Discovery discovery,
@@ -39,25 +39,25 @@ record DeviceViews(
     Supplier<List<Alarm.Watch>> watches) {
   static final String PUBLISH = "publish:write";
 
-  /// @param caller null: it gets neither values nor controls
+  /// @param caller the API caller, or null for a view without values and controls
   RequestView forCaller(@Nullable Caller caller) {
     return new RequestView(caller);
   }
 
-  /// What all tiles of a device share.
+  /// The data that all tiles of a device share.
   ///
-  /// @param hasAlert whether a diagnostic reports an alert, like an overload. It has no tile of its
-  ///   own
+  /// @param hasAlert whether a diagnostic entity reports an alert, such as an overload. Such an
+  ///   entity has no tile of its own
   private record Summary(
       String name, Availability availability, boolean hasAlert, boolean isBatteryLow) {}
 
-  /// Owner: one call of the API.
+  /// Owner: one API request.
   final class RequestView implements TileDevices {
     private final boolean withValues;
     private final boolean withControls;
     private final DeviceRules rules = choices.rules();
     private final CurrentValues values = new CurrentValues(discovery.messages);
-    private final Map<String, Summary> summaries = new HashMap<>(); // by device
+    private final Map<String, Summary> summaries = new HashMap<>(); // keyed by device ID
     private final Map<String, List<Alarm.Watch>> alarms =
         watches.get().stream()
             .collect(Collectors.groupingBy(watch -> watch.series().measurement()));
@@ -83,7 +83,7 @@ record DeviceViews(
                 || (entity.category() == Entity.Category.MAIN
                     && entityState.status().isTrouble()
                     && entityState.millis() != 0);
-        // One value that is unavailable does not make its device so.
+        // One offline value does not make the whole device offline.
         ValueStatus effectiveStatus =
             entityState.status() == ValueStatus.OFFLINE
                 ? ValueStatus.MISSING
@@ -134,7 +134,8 @@ record DeviceViews(
         DeviceRules.@Nullable Found found) {
       String unreadable = values.whyUnreadable(entity);
       String problem =
-          unreadable == null && withValues ? state.problem() : unreadable; // it can quote a payload
+          // the state's problem may quote a payload
+          unreadable == null && withValues ? state.problem() : unreadable;
       DeviceControl control = null;
       try {
         control = withControls && !entity.commands().isEmpty() ? controls.of(device, entity) : null;
@@ -174,7 +175,8 @@ record DeviceViews(
           .toList();
     }
 
-    /// Only from its own rules, so that a discovery message cannot show a link another measurement.
+    /// Returns the stored field for a tile's entity. Only the device's own rules count, so that a
+    /// discovery message cannot expose another measurement through a shared board link.
     @Override
     public @Nullable StoredField historyOf(Board.Tile tile) {
       DeviceAnnouncement device =
@@ -222,8 +224,9 @@ record DeviceViews(
           : new BoardValues.Source(name, entityName, List.of(entityName), false, true, null);
     }
 
-    /// A link gets a value only if the rule of its tile stores the same, so a discovery message
-    /// cannot show it another topic.
+    /// Returns a tile's live state. A viewer with a shared board link gets a value only if the
+    /// tile's rule stores that same value, so that a discovery message cannot expose another topic
+    /// to the viewer.
     private BoardValues.Live of(Board.Tile tile, DeviceAnnouncement device, Entity entity) {
       DeviceRules.Found found = rules.find(device, entity);
       Summary summary = summaries.computeIfAbsent(device.id(), unused -> summarize(device));

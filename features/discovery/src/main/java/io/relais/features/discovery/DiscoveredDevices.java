@@ -26,9 +26,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Lists, ignores and removes devices.
+/// Lists, ignores and removes discovered devices.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread that may block.
 final class DiscoveredDevices {
   private static final int INVALID_MAX = 1_000;
   private static final int REMOVED_AT_ONCE = 200;
@@ -75,7 +75,8 @@ final class DiscoveredDevices {
     return all;
   }
 
-  /// This reads all values, so with thousands of devices it is done less often.
+  /// Returns the sort rank of each device, by ID. Ranking reads all current values, so the result
+  /// is cached, and the more time ranking takes, the longer it is cached.
   private synchronized Map<String, Integer> ranks() {
     if (ranking.tryStart()) {
       long startNanos = clock.nanos();
@@ -92,7 +93,8 @@ final class DiscoveredDevices {
     return ranks;
   }
 
-  /// Strangers that have fallen silent, like passing cars, come last.
+  /// Returns the sort rank of a device, where 0 needs the most attention. Unused devices that have
+  /// gone silent, such as passing cars, come last.
   private static int rank(DiscoveredDevice device, boolean isUsed) {
     ValueStatus status = requireNonNull(device.status());
     if (status == ValueStatus.HAZARD
@@ -117,7 +119,7 @@ final class DiscoveredDevices {
         : 5;
   }
 
-  /// Whether a device fits a pattern, and nobody uses it.
+  /// Returns a predicate for the devices that match the pattern and are not in use.
   Predicate<DeviceAnnouncement> strangers(String pattern) {
     return new Selection(choices.selection().used(), Set.of(), List.of(pattern))::ignores;
   }
@@ -147,7 +149,8 @@ final class DiscoveredDevices {
         discovery.isAtLimit());
   }
 
-  /// Deletes their discovery messages, and for Homie all that they have retained. Their alarms end.
+  /// Deletes the discovery messages of the devices and, for Homie devices, all their retained
+  /// messages. Also clears their alarms.
   void remove(List<DeviceAnnouncement> devices) {
     Set<String> topics = new HashSet<>();
     devices.forEach(device -> topics.addAll(device.configs()));
@@ -165,7 +168,8 @@ final class DiscoveredDevices {
     alarms.end(withdrawals);
   }
 
-  /// A device with the ID `5` would take all devices of Homie 5 with it.
+  /// Whether the topic is the root topic of a Homie device. A device with the ID `5` is excluded,
+  /// because deleting everything below its topic would delete all Homie 5 devices.
   private boolean isHomieRoot(String topic) {
     Namespace namespace = discovery.topics().namespaceOf(topic);
     String root = namespace == null ? "" : namespace.conventionTopic(topic);

@@ -37,18 +37,18 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Listens to discovery messages, and to the topics that they name. A loop only puts a message into
-/// a map. A worker reads the configs, and sleeps on a node that has none. Values are read when
-/// somebody asks.
+/// Listens to discovery messages and to the topics that they refer to. An event loop only puts each
+/// message into a map. A worker parses the discovery messages (configs), and sleeps if the node has
+/// none. Values are parsed on demand.
 ///
-/// Owner: its worker. Any thread may call the methods that are not private. Limits: [#BYTES_MAX],
-/// and those of [Inventory].
+/// Owner: the discovery worker. The non-private methods may be called from any thread. Limits:
+/// [#BYTES_MAX], and the limits of [Inventory].
 final class Discovery implements Worker.Task {
   private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
   private static final long BYTES_MAX = 128 << 20;
   private static final int RETAINED_MAX = 100_000;
   private static final int PAGE = 200;
-  private static final int PRUNED_FROM = 4; // earlier messages of a topic
+  private static final int PRUNED_FROM = 4; // number of earlier messages at which a topic is pruned
   private static final Duration PAUSE_MIN = Duration.ofMillis(200);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
   private static final long SWEEP_MILLIS = TimeUnit.MINUTES.toMillis(5);
@@ -80,11 +80,11 @@ final class Discovery implements Worker.Task {
   private volatile boolean isFull;
   private volatile boolean isLoaded;
   private long prunedMillis;
-  private long followed; // of the refreshes
+  private long followed; // the value of `refreshes` when the taps were last updated
 
   private long sweptMillis;
 
-  /// @param clients what the broker remembers about them
+  /// @param clients supplies what the broker remembers about its clients
   Discovery(
       DocumentStore store,
       Taps taps,
@@ -108,8 +108,8 @@ final class Discovery implements Worker.Task {
     saved = new SavedMessages(store, messages);
   }
 
-  /// @param onReceived asks for a [#step], on an event loop
-  /// @param onRead runs when the devices may have changed
+  /// @param onReceived called on an event loop to request a [#step]
+  /// @param onRead called when the devices may have changed
   void listen(Runnable onReceived, Runnable onRead) {
     this.onRead = onRead;
     wake = onReceived;
@@ -143,7 +143,8 @@ final class Discovery implements Worker.Task {
     }
   }
 
-  /// Ignored devices must not fill the room before the others are read.
+  /// Remembers a stored message, unless it announces an ignored device. Ignored devices must not
+  /// use up the memory before the other devices are loaded.
   private void hearStored(String topic, LastMessage message) {
     boolean isIgnored =
         !selection.ignored().isEmpty()
@@ -158,9 +159,9 @@ final class Discovery implements Worker.Task {
     }
   }
 
-  /// People have chosen other devices.
+  /// Called when users have changed the selection of devices.
   ///
-  /// @param mayHaveRoom whether devices that were left out may come in now
+  /// @param mayHaveRoom whether devices that were left out may fit now
   void onChosen(boolean mayHaveRoom) {
     hasChanged.set(true);
     isSweepDue.compareAndSet(false, mayHaveRoom);
@@ -183,7 +184,8 @@ final class Discovery implements Worker.Task {
     hasHeard.set(false);
     long startNanos = clock.nanos();
     boolean isIdle = turn() && messages.topics().isEmpty();
-    // Leaves most of the time to others, however often the configs change.
+    // Pause in proportion to the time spent, so that frequent config changes cannot monopolize the
+    // CPU.
     turns.endAfter(
         Duration.ofNanos(
             Math.clamp(
@@ -191,7 +193,7 @@ final class Discovery implements Worker.Task {
     return isIdle ? Worker.UNTIL_WOKEN : PAUSE_MAX;
   }
 
-  /// @return whether it has worked
+  /// @return whether the pass succeeded
   private boolean turn() {
     try {
       long now = store.logTimeMillis();
@@ -224,7 +226,8 @@ final class Discovery implements Worker.Task {
     return false;
   }
 
-  /// Listens in the tenants that were added, and forgets the devices of those that were removed.
+  /// Starts listening in tenants that were added, and forgets the devices of tenants that were
+  /// removed.
   private synchronized void followTenants() {
     Tenancy current = tenancy.get();
     if (topics.isFor(current)) {
@@ -239,8 +242,8 @@ final class Discovery implements Worker.Task {
     isSweepDue.set(true);
   }
 
-  /// Finds what no tap has told: messages from before the start or during a partition, and expired
-  /// ones.
+  /// Catches up on what the taps have missed: messages published before startup or during a network
+  /// partition, and messages that have expired.
   private void sweep(long now) {
     isFull = false;
     if (sweptMillis != 0) {
@@ -281,7 +284,8 @@ final class Discovery implements Worker.Task {
     sweptMillis = now;
   }
 
-  /// Reads up to [#RETAINED_MAX] messages.
+  /// Passes the retained messages that match the filter to the consumer, up to [#RETAINED_MAX]
+  /// messages.
   void eachRetained(String filter, BiConsumer<String, LastMessage> consumer) {
     String after = null;
     for (int read = 0; read < RETAINED_MAX && (read == 0 || after != null); read += PAGE) {
@@ -295,11 +299,11 @@ final class Discovery implements Worker.Task {
     }
   }
 
-  /// Reads the configs, if they have changed.
+  /// Rebuilds the inventory if the discovery messages have changed.
   synchronized void refresh() {
     if (hasChanged.getAndSet(false)) {
       SortedMap<String, String> payloads = new TreeMap<>();
-      Map<String, Long> ranks = new HashMap<>(); // what was there first stays
+      Map<String, Long> ranks = new HashMap<>(); // at a limit, older devices take priority
       inventory
           .devices()
           .values()
@@ -340,14 +344,15 @@ final class Discovery implements Worker.Task {
     if (added.isEmpty()) {
       return;
     }
-    // A topic with + stands for all that it matches.
+    // If a topic contains +, all matching messages are stored under that topic.
     for (String topic : added) {
       Tap topicTap = message -> hear(topic, LastMessage.of(message, store.logTimeMillis()));
       tapped.put(topic, topicTap);
       taps.tap(topic, topicTap);
     }
     added.forEach(topic -> eachRetained(topic, (unused, message) -> hear(topic, message)));
-    // A device sends its first values at once, before there is a tap for them.
+    // A device sends its first values before their topics are tapped, so take them from what the
+    // broker remembers.
     var silent = new TopicTree<String>();
     added.stream()
         .filter(topic -> messages.get(topic) == null)
@@ -367,7 +372,7 @@ final class Discovery implements Worker.Task {
     }
   }
 
-  /// Forgets the earlier messages from which no value comes.
+  /// Discards earlier messages that no longer provide any current value.
   private void prune(long now) {
     Set<String> crowded = new HashSet<>();
     for (String topic : inventory.topics().keySet()) {
@@ -395,7 +400,7 @@ final class Discovery implements Worker.Task {
                 topic, earlier -> earlier.millis() < now && !values.hasNeeded(earlier)));
   }
 
-  /// Deletes the retained message of a topic, and forgets it.
+  /// Deletes the retained message of a topic, and forgets the topic's last message.
   CompletableFuture<?> remove(String topic) {
     Message empty = Message.of(topic, new byte[0], 1, true);
     return taps.publish(empty).thenRun(() -> onMessage(empty));
@@ -427,7 +432,7 @@ final class Discovery implements Worker.Task {
     return isFull || inventory.isCut();
   }
 
-  /// Call this before the store is closed.
+  /// Stores the last values of the devices. Must be called before the store is closed.
   void saveLastValues() {
     if (!inventory.devices().isEmpty()) {
       try {

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
 
-/// API calls for the devices that discovery messages announce.
+/// The REST endpoints for devices that are announced by discovery messages.
 final class DiscoveryEndpoints {
   private static final String DEVICES = "/api/v1/discovery/devices";
   private static final String PROBLEMS = "/api/v1/discovery/problems";
@@ -301,7 +301,7 @@ final class DiscoveryEndpoints {
     DeviceBelongings found = belongingsOf(call.path("device"));
     List<DeviceAnnouncement> announced =
         found.announced() || !(removesTiles || removesRules) ? List.of(device(call)) : List.of();
-    // The tiles go first, so that an automatic rule which only they used is deleted too.
+    // Remove the tiles first, so that an automatic rule that only those tiles used is deleted too.
     if (removesTiles) {
       ownership.removeTiles(found.id());
     }

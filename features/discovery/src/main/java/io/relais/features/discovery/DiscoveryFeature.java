@@ -20,7 +20,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Knows the devices that announce themselves. It runs only on a node with an API to show them.
+/// Tracks the devices that announce themselves with discovery messages. It runs only on a node that
+/// has a REST API to show them.
 public final class DiscoveryFeature implements Feature {
   public static final class Factory implements FeatureFactory<DiscoveryFeature> {
     @Override
@@ -100,7 +101,8 @@ public final class DiscoveryFeature implements Feature {
     }
   }
 
-  /// The tenants may have changed. Their feature starts earlier, so it has applied the change.
+  /// Wakes the worker, because the tenants may have changed. The feature that manages tenants
+  /// starts earlier, so it has already applied the change.
   @Override
   public Runnable reconfigure(Configuration next) {
     return worker::wake;

@@ -11,12 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Where discovery messages are published: on the topics of each convention, outside of tenants and
-/// in each tenant.
+/// The topics on which discovery messages are published: the topics of each convention, both
+/// outside tenants and inside each tenant.
 ///
-/// Owner: immutable. Limits: five filters for each tenant.
+/// Owner: immutable. Limits: five filters per tenant.
 final class DiscoveryTopics {
-  /// Zigbee2MQTT publishes its states before it announces them.
+  /// Zigbee2MQTT publishes the states of its devices before it announces the devices.
   private static final String EARLY_STATES = "zigbee2mqtt/#";
 
   private final Tenancy tenancy;
@@ -24,10 +24,12 @@ final class DiscoveryTopics {
   private final List<String> brokerFilters;
   private final List<String> tenantFilters;
 
-  /// The mount point that the prefix of Home Assistant lies in; empty: none.
+  /// The mount point of the tenant that contains the Home Assistant prefix, or empty if no tenant
+  /// contains it.
   private final String prefixMountPoint;
 
-  /// @param prefix of Home Assistant. If it lies in a tenant, other tenants do not use it
+  /// @param prefix the Home Assistant discovery prefix. If it is inside a tenant, other tenants do
+  ///   not use it
   DiscoveryTopics(String prefix, Tenancy tenancy) {
     this.tenancy = tenancy;
     prefixLevels = Topics.levels(prefix);
@@ -66,7 +68,7 @@ final class DiscoveryTopics {
     return namespaceOf(topic) != null;
   }
 
-  /// @return null if the topic is not that of a discovery message
+  /// @return null if the topic is not a discovery topic
   @Nullable Namespace namespaceOf(String topic) {
     LocalName local = tenancy.splitTopic(topic);
     Mount mount = local.tenant() == null ? null : local.tenant().mount();
@@ -85,7 +87,7 @@ final class DiscoveryTopics {
             && filters.stream().anyMatch(filter -> Topics.matches(filter, topic)));
   }
 
-  /// The levels of a discovery topic of Home Assistant that follow the prefix.
+  /// Returns the levels that follow the prefix in a Home Assistant discovery topic.
   List<String> levelsAfterPrefix(String topic) {
     List<String> levels = List.of(topic.split("/", -1));
     return levels.subList(prefixLevels, levels.size());

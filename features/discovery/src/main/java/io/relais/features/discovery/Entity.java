@@ -5,14 +5,15 @@ import io.relais.telemetry.rule.Texts;
 import java.util.Comparator;
 import java.util.List;
 
-/// One value of a device, or something that it can be told to do.
+/// One value of a device, or an action that the device can perform.
 ///
-/// @param id unique within its device
-/// @param unit empty: it has none
-/// @param offAndOn its two payloads; empty: it is not binary
-/// @param sources the newest value counts
-/// @param nameTerms the parts of the name that Relais chose, and the dashboard may translate
-/// @param stateClass as in Home Assistant, like `total_increasing`; empty: it is not announced
+/// @param id unique within the device
+/// @param unit the unit, or empty if there is none
+/// @param offAndOn the payloads for off and on, or empty if the entity is not binary
+/// @param sources where the value is read from. The source with the newest value is used
+/// @param nameTerms the parts of the name that Relais chose, which the dashboard may translate
+/// @param stateClass the Home Assistant state class, such as `total_increasing`, or empty if none
+///   is announced
 record Entity(
     String id,
     String name,
@@ -58,7 +59,7 @@ record Entity(
     offAndOn = offAndOn.stream().map(String::strip).toList();
   }
 
-  /// An entity without a state class.
+  /// Creates an entity without a state class.
   Entity(
       String id,
       String name,
@@ -84,13 +85,14 @@ record Entity(
         "");
   }
 
-  /// A text of a device, as people may get it.
+  /// Sanitizes and truncates a string from a device, so that it can be shown to users.
   static String label(String text) {
     return Texts.name(Texts.cut(text.strip(), 100));
   }
 
-  /// For one of several with the same name. It is called after its path, like `Battery low`, or
-  /// else gets its number.
+  /// Returns a copy with a distinct name, for use when several entities have the same name. The
+  /// copy is named after its JSON path, such as `Battery low`, or else has `number` appended to its
+  /// name.
   Entity renamed(int number, boolean byPath) {
     boolean usesPath = byPath && !pathWords().isBlank();
     String other = usesPath ? capitalized(pathWords()) : name + " " + number;
@@ -117,13 +119,13 @@ record Entity(
     return words.isEmpty() ? words : Character.toUpperCase(words.charAt(0)) + words.substring(1);
   }
 
-  /// Empty: it reports no state.
+  /// Returns the topic of the first source, or an empty string if the entity reports no state.
   String topic() {
     return sources.isEmpty() ? "" : sources.getFirst().topic();
   }
 
-  /// The sources that a data rule can read. A discovery message only has the value from when its
-  /// device started.
+  /// Returns the sources that a data rule can read. Discovery messages are excluded, because they
+  /// only contain the value from when the device started.
   List<ValueSource> recordable() {
     if (category == Category.SETTING || !offAndOn.stream().allMatch(Rule::isName)) {
       return List.of();

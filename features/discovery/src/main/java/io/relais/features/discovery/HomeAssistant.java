@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Reads the discovery messages of Home Assistant, for one entity or a whole device.
+/// Parses Home Assistant discovery messages, each of which describes one entity or a whole device.
 final class HomeAssistant {
   private final String platform;
   private final Config config;
@@ -17,8 +17,8 @@ final class HomeAssistant {
     this.config = config;
   }
 
-  /// @param levels of the topic after the prefix
-  /// @throws IllegalArgumentException with what is wrong
+  /// @param levels the topic levels after the discovery prefix
+  /// @throws IllegalArgumentException if the message is invalid, with the reason
   static List<DeviceAnnouncement> read(String topic, List<String> levels, String payload) {
     Config.require(
         levels.stream().allMatch(level -> level.matches("[\\w-]+")),
@@ -42,7 +42,7 @@ final class HomeAssistant {
               Config.require(
                   component.get("platform") != null,
                   "The component '" + Entity.label(key) + "' has no platform");
-              // The platform alone removes a component.
+              // A component that has only a platform is a request to remove that component.
               if (Trees.members(component.tree()).size() > 1
                   && parts.size() <= DeviceAnnouncement.ENTITIES_MAX) {
                 parts.add(

@@ -7,9 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// What Home Assistant would publish for a switch, button, light or cover.
+/// Builds the commands that Home Assistant would publish for a switch, button, light or cover.
 ///
-/// Owner: the thread that reads the config.
+/// Owner: the thread that parses the config.
 final class HomeAssistantCommands {
   private static final String TOPIC = "command_topic";
 
@@ -45,7 +45,7 @@ final class HomeAssistantCommands {
     return all;
   }
 
-  /// For a light with the schema `json` or `template`.
+  /// Whether a light with the `json` or `template` schema is dimmable.
   static boolean dims(Config light) {
     return light.isOn("brightness")
         || light.get("brightness_template") != null

@@ -11,9 +11,10 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The values of one entity of Home Assistant: its state, and attributes like the brightness.
+/// Builds the values of one Home Assistant entity: its state, and attributes such as the
+/// brightness.
 ///
-/// Owner: the thread that reads its config.
+/// Owner: the thread that parses the entity's config.
 final class HomeAssistantEntities {
   private final String platform;
   private final Config config;
@@ -140,14 +141,16 @@ final class HomeAssistantEntities {
     addLevel("Position", percent);
   }
 
-  /// A dictionary from the payloads of some states to their names.
+  /// Returns a Jinja dictionary that maps the payload of each given state to the name of that
+  /// state.
   private String words(String prefix, String... states) {
     return Stream.of(states)
         .map(state -> quoted(config.payload(prefix + state, state)) + ": " + quoted(state))
         .collect(Collectors.joining(", ", "{", "}"));
   }
 
-  /// Some values come alone, or in a JSON object.
+  /// Extracts `key` if the value is a JSON object. Some values are sent either bare or inside an
+  /// object.
   private static ValueSource member(ValueSource source, String key) {
     return source.then("(v | from_json)." + key + " if v.startswith('{') else v");
   }
@@ -174,7 +177,8 @@ final class HomeAssistantEntities {
         .map(topic -> whileAvailable(new ValueSource(topic, template)));
   }
 
-  /// A template can make up a 0 for a message that also says that the value is unavailable.
+  /// Wraps the source's template so that it yields nothing if the same message reports the value as
+  /// unavailable. Otherwise, a default in the template could produce a false 0.
   private ValueSource whileAvailable(ValueSource source) {
     String template = source.template();
     if (liveness.mode() != Liveness.Mode.ANY

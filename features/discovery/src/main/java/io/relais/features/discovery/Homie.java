@@ -11,15 +11,15 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Reads devices of the Homie convention: 3 and 4 have a topic for each attribute, and 5 one
-/// description.
+/// Parses devices that follow the Homie convention. Versions 3 and 4 use one topic per attribute,
+/// and version 5 uses a single description.
 final class Homie {
   static final String PREFIX = "homie/";
 
-  /// The topic that makes a device known.
+  /// Matches the topic that announces a device.
   static final Pattern ROOT = Pattern.compile("homie/([^/]+/\\$homie|5/[^/]+/\\$description)");
 
-  /// `init` and `alert` do not say that it works.
+  /// `init` and `alert` are omitted, because they do not show that the device is working.
   private static final Map<String, Availability> STATES =
       Map.of(
           "ready",
@@ -33,7 +33,7 @@ final class Homie {
 
   private Homie() {}
 
-  /// Whether a topic describes a device, and does not tell its state.
+  /// Whether a topic describes a device, as opposed to reporting its state.
   static boolean isConfig(String topic) {
     return topic.startsWith(PREFIX)
         && switch (topic.substring(topic.lastIndexOf('/') + 1)) {
@@ -52,7 +52,7 @@ final class Homie {
         };
   }
 
-  /// @throws IllegalArgumentException with what is wrong
+  /// @throws IllegalArgumentException if the device's description is invalid, with the reason
   static DeviceAnnouncement read(String topic, SortedMap<String, String> payloads) {
     String base = topic.substring(0, topic.lastIndexOf('/') + 1);
     SortedMap<String, String> devicePayloads = payloads.subMap(base, base + Character.MAX_VALUE);

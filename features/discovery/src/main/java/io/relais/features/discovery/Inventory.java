@@ -14,13 +14,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// All that the discovery messages say at one moment. Immutable.
+/// An immutable snapshot of everything that the discovery messages announce.
 ///
-/// @param invalid the reasons, by topic
-/// @param topics those that have values or availability, each with the number of its devices
-/// @param ignored the topics of the discovery messages that people do not want
-/// @param isCut whether something is left out, beyond [#ENTITIES_MAX], [#DEVICES_MAX] or the limit
-///   of a device
+/// @param invalid the reason why each invalid message was rejected, by topic
+/// @param topics the topics that carry values or availability, each with the number of devices that
+///   use it
+/// @param ignored the topics of the discovery messages of ignored devices
+/// @param isCut whether anything was left out because of [#ENTITIES_MAX], [#DEVICES_MAX] or the
+///   entity limit per device
 record Inventory(
     Map<String, DeviceAnnouncement> devices,
     Map<String, String> invalid,
@@ -37,14 +38,16 @@ record Inventory(
     return of(discoveryTopics, payloads, List.copyOf(payloads.keySet()), Selection.NONE);
   }
 
-  /// @param payloads of discovery messages only
-  /// @param order the topics of the payloads. At a limit, the last ones are left out
+  /// @param payloads the payloads by topic, which must all be discovery messages
+  /// @param order the topics of `payloads` in order of priority. If a limit is reached, the last
+  ///   topics are left out
   static Inventory of(
       DiscoveryTopics discoveryTopics,
       SortedMap<String, String> payloads,
       List<String> order,
       Selection selection) {
-    // A convention reads related messages together, and must see only those of one tenant.
+    // The parser of a convention reads related messages together, and must see the messages of only
+    // one tenant.
     Map<Namespace, SortedMap<String, String>> byNamespace = new HashMap<>();
     payloads.forEach(
         (topic, payload) -> {

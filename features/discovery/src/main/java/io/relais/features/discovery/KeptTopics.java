@@ -10,13 +10,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The topics of the devices that no limit may push out. Those of their discovery messages are
-/// stored, so that a node knows them before it reads those of strangers.
+/// The topics of the devices that must never be evicted by a limit. Their discovery topics are
+/// stored, so that a node knows them before it reads the discovery messages of unused devices.
 ///
-/// Owner: the worker of [Discovery]. Any thread may call [#contains].
+/// Owner: the worker of [Discovery]. [#contains] may be called from any thread.
 final class KeptTopics {
   private final DocumentStore store;
-  private final DocumentCollection<String[]> configs; // by device
+  private final DocumentCollection<String[]> configs; // discovery topics by device ID
   private volatile Set<String> topics = Set.of();
 
   KeptTopics(DocumentStore store) {
@@ -48,7 +48,7 @@ final class KeptTopics {
         device.followedTopics().forEach(next::add);
         if (writes && !Set.copyOf(stored).containsAll(device.configs())) {
           configs.putLater(
-              id, device.configs().toArray(String[]::new)); // the next sweep tries again
+              id, device.configs().toArray(String[]::new)); // if this fails, the next sweep retries
         }
       }
     }

@@ -10,10 +10,11 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The last message of a topic. Those that are not retained are stored in this form.
+/// The last message of a topic. Messages that are not retained are stored in this form.
 ///
-/// @param millis log time
-/// @param earlier newest first. Many devices send only some of their values in each message
+/// @param millis the time of the message, in log time
+/// @param earlier earlier messages of the topic, newest first. They are kept because many devices
+///   send only some of their values in each message
 record LastMessage(
     byte[] payload,
     long millis,
@@ -35,7 +36,9 @@ record LastMessage(
     return new LastMessage(payload, millis, clientId, retained, others);
   }
 
-  /// At the limit, the one before gives way, because the old ones have the rare values.
+  /// Returns this message with `before` added to its earlier messages. At [#EARLIER_MAX], `before`
+  /// is dropped instead of the oldest message, because the old messages contain the rarely sent
+  /// values.
   LastMessage after(LastMessage before) {
     if (payload.length == 0 || before.payload.length == 0) {
       return this;
@@ -46,7 +49,7 @@ record LastMessage(
             : before.all());
   }
 
-  /// Newest first.
+  /// Returns this message and the earlier messages, newest first.
   List<LastMessage> all() {
     List<LastMessage> all = new ArrayList<>(1 + earlier.size());
     all.add(with(List.of()));

@@ -11,14 +11,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The last message of each topic that discovery listens to.
 ///
-/// Owner: any thread. Limits: its bytes, [#PAYLOAD_BYTES_MAX] and [#TOPIC_CHARS_MAX].
+/// Owner: any thread. Limits: `bytesMax` in total, [#PAYLOAD_BYTES_MAX] and [#TOPIC_CHARS_MAX].
 final class LastMessages {
   static final int TOPIC_CHARS_MAX = 512;
   static final int PAYLOAD_BYTES_MAX = 256 << 10;
   private static final int ENTRY_BYTES = 300;
   private static final int EARLIER_BYTES = 64;
 
-  /// How full it may be if a topic is to be added. So each listed device has room for its values.
+  /// The fraction of the memory limit, in eighths, up to which a topic of each kind is added. The
+  /// different thresholds leave room for the values of every listed device.
   enum Share {
     NEWCOMER(4),
     VALUE(7),
@@ -39,9 +40,10 @@ final class LastMessages {
     this.bytesMax = bytesMax;
   }
 
-  /// Keeps the newer one. An empty payload is kept too, so that no older message comes back.
+  /// Stores the message, unless the topic already has a newer one. An empty payload is stored too,
+  /// so that an older message cannot reappear.
   ///
-  /// @return false if there is no room for it
+  /// @return false if there is no room for the message
   boolean put(String topic, LastMessage message, Share share, boolean keepsEarlier) {
     if (topic.length() > TOPIC_CHARS_MAX || message.payload().length > PAYLOAD_BYTES_MAX) {
       return false;
@@ -85,7 +87,7 @@ final class LastMessages {
         });
   }
 
-  /// @return null also if the last one was empty
+  /// @return null if the topic has no message, or if its last message was empty
   @Nullable LastMessage get(String topic) {
     LastMessage message = byTopic.get(topic);
     return message == null || message.payload().length == 0 ? null : message;

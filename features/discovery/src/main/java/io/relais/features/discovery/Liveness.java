@@ -4,14 +4,14 @@ import io.relais.api.DiscoveredDevice.Availability;
 import java.util.List;
 import java.util.Map;
 
-/// What says whether a value still holds.
+/// Defines how to decide whether a value is still valid.
 ///
-/// @param expiresMillis how long it holds without a message; 0: always
-/// @param offMillis when "on" becomes "off" by itself; 0: never
+/// @param expiresMillis how long the value stays valid without a message, or 0 if it never expires
+/// @param offMillis the delay after which "on" automatically becomes "off", or 0 for never
 record Liveness(Mode mode, List<Signal> signals, long expiresMillis, long offMillis) {
   static final int SIGNALS_MAX = 16;
 
-  /// Which of its signals must say online.
+  /// Which of the signals must report online.
   enum Mode {
     LATEST,
     ALL,

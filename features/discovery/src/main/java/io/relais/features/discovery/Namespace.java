@@ -3,21 +3,23 @@ package io.relais.features.discovery;
 import io.relais.protocol.Mount;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the names in a discovery message into those of the broker. Whatever the message of a
-/// tenant names lies in that tenant.
+/// Translates the topics and IDs in a discovery message to the topics and IDs that the broker uses.
+/// Every topic that a tenant's message refers to is placed inside that tenant.
 ///
-/// @param mount null: the message belongs to no tenant
-/// @param hasLocalTopics false if the convention's own prefix reaches into the tenant, as with the
-///   discovery prefix `acme/homeassistant`. A payload can then name topics with the mount point
-/// @param hasOwnIds false for the tenant that contains the discovery prefix. No other device is
-///   announced below that prefix, and the stored devices of release 1.1.0 have plain IDs
+/// @param mount the tenant's mount, or null if the message belongs to no tenant
+/// @param hasLocalTopics false if the convention's prefix itself includes the tenant's mount point,
+///   as with the discovery prefix `acme/homeassistant`. Topics in a payload may then already
+///   include the mount point
+/// @param hasOwnIds whether device IDs are qualified with the tenant. False for the tenant that
+///   contains the discovery prefix, because no other devices are announced below that prefix, and
+///   release 1.1.0 stored its devices with plain IDs
 record Namespace(@Nullable Mount mount, boolean hasLocalTopics, boolean hasOwnIds) {
-  /// The topic of a discovery message as its convention defines it.
+  /// Returns the topic of a discovery message in the form that its convention defines.
   String conventionTopic(String brokerTopic) {
     return mount != null && hasLocalTopics ? mount.unmounted(brokerTopic) : brokerTopic;
   }
 
-  /// @param topic empty: the message names none
+  /// @param topic a topic from a discovery message, or empty if the message specifies none
   String brokerTopic(String topic) {
     return mount == null || topic.isEmpty() || (!hasLocalTopics && mount.contains(topic))
         ? topic

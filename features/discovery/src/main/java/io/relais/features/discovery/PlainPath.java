@@ -11,17 +11,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A simple template as a field of a data rule without one. Version 1.0.0 made such rules, a
-/// cluster of its format needs them, and people write them.
+/// A simple template, expressed as a data rule field that needs no template. Version 1.0.0 created
+/// such rules, a cluster that still uses the 1.0.0 format needs them, and users write them by hand.
 ///
-/// @param path like `ENERGY.Power`; empty: the whole payload
+/// @param path the JSON path, such as `ENERGY.Power`, or empty for the whole payload
 record PlainPath(String path, double scale, List<String> offAndOn) {
   private static final int TEMPLATE_CHARS_MAX = 400;
   private static final Pattern KEY =
       Pattern.compile(
           "\\.get\\(['\"]([^'\"]++)['\"](?:,[^()]*+)?\\)|\\.(\\w++)|\\[\\s*+['\"]([^'\"]++)['\"]\\s*+]|\\[(\\d++)]");
 
-  /// Filters that leave a value as it is, except for its rounding.
+  /// Template filters that leave a value unchanged, except for rounding.
   private static final String FILTERS =
       "(?:[\\s)]|\\|\\s*+(?:float|int(?!\\([^)]*[,=])|round|default|d|string|truncate|trim|is_defined|tojson)\\b(?:\\([^()]*+\\))?)*+";
 
@@ -42,7 +42,7 @@ record PlainPath(String path, double scale, List<String> offAndOn) {
           Pattern.compile(
               "\\{\\{ ?['\"](?<yes>\\w++)['\"] if (?<value>\\S++) else ['\"]\\w++['\"] ?}}"));
 
-  /// @return null if the template of its first source does more
+  /// @return null if the template of the entity's first source is too complex for a plain path
   static @Nullable PlainPath of(Entity entity) {
     String template = entity.sources().isEmpty() ? "" : entity.sources().getFirst().template();
     if (template.length() > TEMPLATE_CHARS_MAX) {
@@ -75,7 +75,8 @@ record PlainPath(String path, double scale, List<String> offAndOn) {
         : new PlainPath(path, "/".equals(parts.group("operator")) ? 1 / factor : factor, offAndOn);
   }
 
-  /// @param level what the level `{field}` of the rule stands for; empty: it has none
+  /// @param level the topic level that `{field}` matches in the rule's filter, or empty if the
+  ///   filter has no such level
   String from(String level) {
     String from = Trees.join(level, path);
     return from.isEmpty() ? "value" : from;

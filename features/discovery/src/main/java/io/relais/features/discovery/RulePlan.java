@@ -23,26 +23,26 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Works out the data rules that a device lacks. It keeps one rule, with its history and alarms,
-/// also if it gets another name or more values.
+/// Determines which data rules must be created or changed to record a device. A device keeps the
+/// same rule, with its history and alarms, even if the device is renamed or gains values.
 ///
-/// Owner: the thread that keeps its history.
+/// Owner: the thread that sets up the device's history.
 final class RulePlan {
-  /// A rule as it should be.
+  /// The desired state of a rule.
   ///
-  /// @param before null: it is new
-  /// @param added the values that it did not store
+  /// @param before the existing rule, or null if the rule is new
+  /// @param added the values that the rule did not store before
   record Wanted(
       String name, String filter, List<Field> fields, @Nullable Rule before, List<Entity> added) {}
 
   private final DeviceRules rules;
   private final DeviceAnnouncement device;
   private final boolean hasTemplates;
-  private final Map<List<String>, Entity> stored = new HashMap<>(); // by rule and field
+  private final Map<List<String>, Entity> stored = new HashMap<>(); // keyed by rule and field name
   private final List<Entity> left = new ArrayList<>();
 
-  /// @param hasTemplates false until the upgrade of a cluster from 1.0.0 is finalized. Then each
-  ///   topic needs its own rule
+  /// @param hasTemplates whether rules may use templates. False until the upgrade of a cluster from
+  ///   1.0.0 is finalized. Without templates, each topic needs its own rule
   RulePlan(
       DeviceRules rules,
       DeviceAnnouncement device,
@@ -63,7 +63,7 @@ final class RulePlan {
     }
   }
 
-  /// @param name for a new rule
+  /// @param name the name to use for a new rule
   List<Wanted> missing(String name) {
     List<Wanted> planned = new ArrayList<>();
     List<Rule> deviceRules = rules.own(device);
@@ -102,7 +102,7 @@ final class RulePlan {
     return planned;
   }
 
-  /// @param takesAll whether it also gets the values that are new
+  /// @param takesAll whether the device's new values are also added to this rule
   private Optional<Wanted> changed(Rule rule, boolean takesAll) {
     boolean isDetached = DeviceRules.isDetached(rule, device);
     boolean isEdited =
@@ -128,7 +128,7 @@ final class RulePlan {
                   : null);
       boolean isFirst = names.add(name);
       if (entity == null || entity.recordable().isEmpty()) {
-        fields.add(field); // an alarm may watch it
+        fields.add(field); // keep the field, because an alarm may use it
         isEdited |= field.template() == null;
       } else if (isFirst) {
         fields(entity, name)
@@ -156,7 +156,7 @@ final class RulePlan {
         .forEach(
             entity -> fields(entity, DeviceRules.fieldName(entity, names)).forEach(fields::add));
     String filter = filter(fields, added);
-    // Another filter would change what a person has written.
+    // Do not change the filter of a rule that a user has edited.
     if (names.size() > Rule.FIELDS_MAX
         || before.isEmpty()
         || (isEdited && !isDetached && !filter.equals(rule.filter()))) {
@@ -166,8 +166,9 @@ final class RulePlan {
     return Optional.of(new Wanted(rule.name(), filter, limited(fields), rule, added));
   }
 
-  /// The values that continue the fields which get none: by name, or else if only one is read in
-  /// the same way.
+  /// Finds successors for the fields that no longer receive a value, and returns them by field
+  /// name. An entity succeeds a field if it has the field's name, or else if it is the only entity
+  /// that is read in the same way.
   private Map<String, Entity> successors(Rule rule, List<Field> fields) {
     Map<String, Entity> found = new HashMap<>();
     List<Entity> free = new ArrayList<>(left);
@@ -232,7 +233,8 @@ final class RulePlan {
         : List.of(offAndOn.getFirst() + "=0", offAndOn.getLast() + "=1");
   }
 
-  /// Each value gets its first source before any gets a second one.
+  /// Limits the fields to the maximum of a rule. The first source of every value takes priority
+  /// over any further sources.
   private static List<Field> limited(List<Field> fields) {
     Set<@Nullable String> names = new HashSet<>();
     Set<String> paths = new HashSet<>();
@@ -246,8 +248,9 @@ final class RulePlan {
     return Stream.concat(first.stream(), further.stream()).limit(Rule.FIELDS_MAX).toList();
   }
 
-  /// The only topic, or the levels with which all of them begin. It has no wildcard, which would
-  /// give each gateway its own series.
+  /// Returns the rule's filter: the only topic, or else the leading levels that all topics share,
+  /// followed by the field levels. The leading levels contain no wildcard, because that would give
+  /// each gateway its own series.
   private String filter(List<Field> fields, List<Entity> added) {
     if (!hasTemplates) {
       return added.getFirst().topic();

@@ -13,11 +13,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
-/// Keeps the last messages that are not retained in the store, so that devices and their values
-/// survive a restart. The leader writes them once a minute. Any node writes a new topic at once,
-/// because the others may have missed it. The leader drops an emptied one at once.
+/// Saves the last non-retained message of each topic in the store, so that devices and their values
+/// survive a restart. The leader writes the messages once per minute. Any node writes a new topic
+/// immediately, because the other nodes may have missed the message. The leader immediately deletes
+/// a topic that has received an empty message.
 ///
-/// Owner: its lock. Limits: those of a collection of documents.
+/// Owner: guarded by its lock. Limits: the limits of a document collection.
 final class SavedMessages {
   private static final long EACH_MILLIS = TimeUnit.MINUTES.toMillis(1);
   private static final String SINCE = "since";
@@ -37,7 +38,8 @@ final class SavedMessages {
     times = new DocumentCollection<>(store, "discovery", Long.class);
   }
 
-  /// Gives the stored messages of the topics that this node has not heard.
+  /// Passes the stored messages to the consumer, skipping topics for which this node already has a
+  /// message.
   void load(BiConsumer<String, LastMessage> consumer) {
     for (String topic : documents.ids()) {
       LastMessage message = messages.topics().contains(topic) ? null : documents.get(topic);
@@ -47,7 +49,8 @@ final class SavedMessages {
     }
   }
 
-  /// When the first device was found. Nothing is known of silence before that.
+  /// Returns the time at which the first device was found. Whether a device was silent before that
+  /// time is unknown.
   long sinceMillis() {
     return Objects.requireNonNullElseGet(times.get(SINCE), store::logTimeMillis);
   }
@@ -71,7 +74,7 @@ final class SavedMessages {
         }
       }
     }
-    resumesMillis = now + EACH_MILLIS; // if the store refuses
+    resumesMillis = now + EACH_MILLIS; // back off if one of the following writes fails
     if (times.isEmpty() && messages.topics().stream().anyMatch(isWanted)) {
       times.put(SINCE, now);
     }

@@ -3,11 +3,12 @@ package io.relais.features.discovery;
 import java.util.List;
 import java.util.Set;
 
-/// Which devices people want.
+/// The devices that users have chosen to use or to ignore.
 ///
-/// @param used the IDs of those that a person has named, switched, recorded or put on a board
-/// @param kept these, and those whose history began by itself. No limit pushes them out
-/// @param ignored patterns for strangers
+/// @param used the IDs of the devices that a user has named, switched, recorded or put on a board
+/// @param kept the IDs in `used`, plus the IDs of the devices that are recorded automatically.
+///   These devices are never evicted by a limit
+/// @param ignored the patterns of the devices to ignore. They apply only to unused devices
 record Selection(Set<String> used, Set<String> kept, List<String> ignored) {
   static final Selection NONE = new Selection(Set.of(), Set.of(), List.of());
 

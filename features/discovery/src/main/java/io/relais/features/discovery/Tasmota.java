@@ -15,23 +15,23 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what Tasmota publishes below `tasmota/discovery/MAC`.
+/// Parses the messages that Tasmota publishes under `tasmota/discovery/MAC`.
 ///
-/// Owner: the thread that reads it.
+/// Owner: the thread that parses the messages.
 final class Tasmota {
   static final String PREFIX = "tasmota/discovery/";
   private static final int DEPTH_MAX = 3;
   private static final int RELAYS_MAX = 32;
 
-  // What `rl` says about a relay.
+  // The relay types in the `rl` array.
   private static final int RELAY = 1;
   private static final int LIGHT = 2;
   private static final int SHUTTER = 3;
 
-  /// The values of `SwitchMode` in which an input has a state, and not only events.
+  /// The `SwitchMode` values in which an input has a state instead of only sending events.
   private static final Set<Integer> INPUT_MODES = Set.of(1, 2, 3, 4, 5, 6, 9, 10, 13, 14, 15, 16);
 
-  /// Tasmota names the units only of temperatures, pressures and speeds.
+  /// The unit of each quantity. Tasmota reports units only for temperatures, pressures and speeds.
   private static final Map<String, String> UNITS =
       Stream.of(
               """
@@ -71,7 +71,7 @@ final class Tasmota {
                 config.isOn("dslp") ? Availability.ASLEEP : Availability.OFFLINE));
   }
 
-  /// @throws IllegalArgumentException with what is wrong
+  /// @throws IllegalArgumentException if the message is invalid, with the reason
   static DeviceAnnouncement read(String topic, Map<String, String> payloads) {
     String base = topic.substring(0, topic.lastIndexOf('/'));
     Config config = Config.of(payloads.getOrDefault(topic, ""));
@@ -129,7 +129,8 @@ final class Tasmota {
     return List.of(source("tele", "STATE", expression), source("stat", "RESULT", expression));
   }
 
-  /// `Status 10` answers with what `SENSOR` has.
+  /// Returns the sources of a sensor reading. The response to `Status 10` contains the same values
+  /// as `SENSOR`.
   private List<ValueSource> readings(String expression, ValueSource further) {
     return List.of(
         source("tele", "SENSOR", expression),
@@ -149,7 +150,7 @@ final class Tasmota {
   }
 
   private void addRelays() {
-    boolean isFan = config.isOn("if"); // its further relays set the speed
+    boolean isFan = config.isOn("if"); // a fan's other relays set its speed
     List<Integer> relays = isFan ? List.of(0) : relays(RELAY, LIGHT);
     List<Integer> lights = relays(LIGHT);
     for (int i : relays) {
@@ -195,14 +196,15 @@ final class Tasmota {
   }
 
   private void addDimmer(int relay, List<Integer> lights, String name, List<String> nameTerms) {
-    boolean isSplit = !config.isOn("lk") && config.number("lt_st", 0) >= 4; // into colour and white
+    // colour and white are dimmed separately
+    boolean isSplit = !config.isOn("lk") && config.number("lt_st", 0) >= 4;
     String key =
         config.isOn("so.68")
             ? "Channel" + (relay + 1)
             : isSplit ? "Dimmer" + (lights.indexOf(relay) + 1) : "Dimmer";
     List<DeviceCommand> commands = new ArrayList<>();
     commands.add(command(Action.LEVEL, config.isOn("ty") ? "Dimmer3" : key, "{{ level }}"));
-    if (config.isOn("so.20")) { // dimming does not switch on
+    if (config.isOn("so.20")) { // dimming does not switch the light on
       commands.add(
           command(Action.LEVEL, "Power" + (relay + 1), DeviceCommand.fixed(offAndOn.getLast())));
     }
@@ -271,7 +273,7 @@ final class Tasmota {
     }
   }
 
-  /// @param path keys, and positions in arrays
+  /// @param path the object keys and array indexes that lead to the value
   private void addSensor(List<Object> path, @Nullable Object value) {
     if (Trees.isContainer(value)) {
       if (path.size() < DEPTH_MAX && !path.getFirst().toString().matches("PN532|RDM6300")) {

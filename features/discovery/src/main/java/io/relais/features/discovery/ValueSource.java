@@ -5,16 +5,16 @@ import io.relais.telemetry.jinja.Template;
 import io.relais.telemetry.rule.Texts;
 import java.util.regex.Pattern;
 
-/// Where a value is in the messages of a topic. All that a convention does with a payload is in the
-/// template, so that a data rule can do the same.
+/// Describes where a value is in the messages of a topic. The template contains all payload
+/// processing that the convention requires, so that a data rule can do the same processing.
 ///
-/// @param topic as the broker knows it
-/// @param template empty: the whole payload
-/// @param announcedTopic as the device knows it, which in a tenant is without the mount point
+/// @param topic the topic as the broker sees it
+/// @param template the template that extracts the value, or empty for the whole payload
+/// @param announcedTopic the topic as the device sees it. In a tenant, it lacks the mount point
 record ValueSource(String topic, String template, String announcedTopic) {
   private static final Pattern FIRST_LEVEL = Pattern.compile("^([+/]*[^/]+).*");
 
-  /// @throws IllegalArgumentException if the topic is no topic filter
+  /// @throws IllegalArgumentException if the topic is not a valid topic filter
   ValueSource {
     if (topic.length() > LastMessages.TOPIC_CHARS_MAX || Topics.problemWithFilter(topic) != null) {
       throw new IllegalArgumentException(
@@ -31,25 +31,28 @@ record ValueSource(String topic, String template, String announcedTopic) {
     this(topic, template, topic);
   }
 
-  /// A config must not make Relais listen to everything, or to the broker's own topics.
+  /// Whether Relais listens to this topic. A discovery message must not make Relais listen to all
+  /// topics, or to the broker's own topics.
   boolean isFollowed() {
     return !topic.startsWith("$")
         && !topic.contains("#")
         && announcedTopic.chars().anyMatch(character -> character != '+' && character != '/');
   }
 
-  /// Whether it is the discovery message of a Tasmota, which has the values from its start.
+  /// Whether the source is a Tasmota discovery message, which contains the values from when the
+  /// device started.
   boolean isDiscoveryMessage() {
     return announcedTopic.startsWith(Tasmota.PREFIX);
   }
 
-  /// The filter for everything below the first level of the announced topic that is no wildcard.
+  /// Returns a filter for everything below the announced topic's first non-wildcard level.
   String coveringFilter() {
     String mountPoint = topic.substring(0, topic.length() - announcedTopic.length());
     return mountPoint + FIRST_LEVEL.matcher(announcedTopic).replaceFirst("$1/#");
   }
 
-  /// @param expression gets the result so far as `v`, unless that is empty or `None`
+  /// @param expression an expression that receives the current template's result as `v`. It is
+  ///   skipped if that result is empty or `None`
   ValueSource then(String expression) {
     return new ValueSource(
         topic,

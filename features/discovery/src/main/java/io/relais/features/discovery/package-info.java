@@ -1,4 +1,5 @@
-/// Devices by name, from the discovery messages of Home Assistant, Tasmota and Homie.
+/// Discovers devices and their names from the discovery messages of Home Assistant, Tasmota and
+/// Homie.
 @NullMarked
 package io.relais.features.discovery;
 

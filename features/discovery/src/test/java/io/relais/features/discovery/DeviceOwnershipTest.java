@@ -220,7 +220,8 @@ class DeviceOwnershipTest {
     home.history.keepBelow(null, List.of("z/#"), null);
     Rule sending = requireNonNull(home.rules.get("a"));
     home.editor.setDestinations(null, Map.of(sending, List.of("history", "postgres")));
-    home.editor.sinkTags().clear(); // as before the upgrade
+    // simulate rules from before the upgrade, which have no sink tags
+    home.editor.sinkTags().clear();
 
     home.history.keepBelow(null, List.of("z/#"), List.of("influx"));
     home.ownership.change(device("a"), new DeviceChange("Door", null, null));

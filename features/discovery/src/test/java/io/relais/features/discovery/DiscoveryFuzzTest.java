@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// An input is the payload of each kind of discovery message.
+/// Fuzzes the discovery parsers. Each input is used as the payload of every kind of discovery
+/// message.
 class DiscoveryFuzzTest implements FuzzTarget {
   @Override
   public List<byte[]> seeds() {

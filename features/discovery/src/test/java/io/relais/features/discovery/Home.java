@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// All parts of the feature without a node. Its data rules read each message at once.
+/// A test fixture with all parts of the discovery feature, but without a node. Its data rules
+/// process each message immediately.
 final class Home implements DeviceHistory.Recorder {
   static final Caller OPERATOR = new Caller("ann", Role.OPERATOR, "t", false, null, null, null);
 
@@ -44,7 +45,7 @@ final class Home implements DeviceHistory.Recorder {
   final DeviceChoices choices =
       new DeviceChoices(store, () -> List.copyOf(rules.values()), List::of);
 
-  /// The last values in the history, by keys like `rule.field`.
+  /// The latest values in the history, with keys like `rule.field`.
   final Map<String, Object> stored = new TreeMap<>();
 
   Discovery discovery;
@@ -110,7 +111,9 @@ final class Home implements DeviceHistory.Recorder {
         .forEach(rule -> add(rule.name(), List.of(message)));
   }
 
-  /// @param lines each a topic and its payload. They are retained, a second apart
+  /// Publishes retained messages, one second apart.
+  ///
+  /// @param lines one message per line: the topic, a space, and the payload
   void retain(String lines) {
     for (String line : lines.lines().toList()) {
       String[] parts = line.split(" ", 2);
@@ -132,7 +135,7 @@ final class Home implements DeviceHistory.Recorder {
         .toList();
   }
 
-  /// The device that needs a person most.
+  /// Returns the device that most needs attention.
   DiscoveredDevice device() {
     return devices().getFirst();
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Shows which parts of an entity's name the dashboard may translate.
+/// Tests which parts of an entity's name the dashboard may translate.
 class NameTermsTest {
   private final Home home = new Home();
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// How [DiscoveryTopics] and [Namespace] keep the devices of tenants apart.
+/// Tests how [DiscoveryTopics] and [Namespace] isolate the devices of different tenants.
 class TenantDevicesTest {
   private static final String PUMP =
       """

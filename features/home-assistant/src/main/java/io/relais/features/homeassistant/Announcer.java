@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
-/// Tells the Supervisor how to reach the broker: Home Assistant learns it from a discovery message,
-/// and apps like Zigbee2MQTT from the service `mqtt`.
+/// Announces the broker's address to the Supervisor. Home Assistant gets the address from a
+/// discovery message, and apps such as Zigbee2MQTT get it from the `mqtt` service.
 ///
-/// Owner: the thread `relais-supervisor`.
+/// Owner: the `relais-supervisor` thread.
 final class Announcer implements Worker.Task {
   static final String HOME_ASSISTANT = "relais-homeassistant";
   static final String APPS = "relais-apps";
@@ -32,7 +32,8 @@ final class Announcer implements Worker.Task {
   }
 
   interface Logins {
-    /// The address of the broker, with this user if it needs one.
+    /// Returns the broker's address, with the credentials of this user if the broker requires a
+    /// login.
     JsonNode of(String username) throws IOException;
   }
 
@@ -70,7 +71,8 @@ final class Announcer implements Worker.Task {
     }
   }
 
-  /// The Supervisor keeps one provider until that is uninstalled, and refuses to replace its data.
+  /// Registers Relais as the provider of the `mqtt` service. The Supervisor keeps a single provider
+  /// until that app is uninstalled, and refuses to overwrite the provider's data.
   private void provide(JsonNode login) throws IOException, InterruptedException {
     JsonNode registered = supervisor.call("GET", SERVICE, null).path("data");
     if (Stream.of("host", "port", "username", "password")
@@ -91,7 +93,7 @@ final class Announcer implements Worker.Task {
       throws IOException, InterruptedException {
     JsonNode response = supervisor.call(method, path, body);
     if (!response.path("result").asString("").equals("ok")) {
-      // Its message may quote the password.
+      // Omit the Supervisor's message, because it may contain the password.
       throw new IOException("the Supervisor refused %s %s; see its log".formatted(method, path));
     }
   }

@@ -7,7 +7,7 @@ import io.relais.spi.SetBy;
 import io.relais.spi.Violations;
 import org.jspecify.annotations.Nullable;
 
-/// The section `home-assistant`, which the app sets.
+/// The `home-assistant` configuration section, which the Home Assistant app sets.
 public record AppKeys(
     @Key(
             value = "Host name that Home Assistant and other apps use to reach this node.",

@@ -14,10 +14,10 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes a backup when the app's `backup_pre` asks for it with a file, because that has no
-/// password.
+/// Writes a backup when the app's `backup_pre` hook requests one. The hook creates a request file,
+/// because it has no password for the API.
 ///
-/// Owner: the thread `relais-app-backup`.
+/// Owner: the `relais-app-backup` thread.
 record BackupRequests(Path data, Backups backups) implements Worker.Task {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRequests.class);
 

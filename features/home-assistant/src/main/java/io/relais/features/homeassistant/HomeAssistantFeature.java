@@ -94,7 +94,8 @@ public final class HomeAssistantFeature implements Feature {
             .put("port", listener.hostPort().port())
             .put("ssl", false)
             .put("protocol", "3.1.1");
-    // The first user would lock out the devices whose passwords a node without users ignores.
+    // A node without users ignores passwords, so creating the first user would lock out devices
+    // that send one.
     boolean needsUser =
         !listener.allowAnonymous() || !context.broker().store().users().names().isEmpty();
     return needsUser
@@ -109,7 +110,7 @@ public final class HomeAssistantFeature implements Feature {
             || SecretFields.isMissing(password)
             || context.broker().store().users().passwordHash(username) == null;
     if (isNew) {
-      passwords.drop(username); // so that a crash in between begins again
+      passwords.drop(username); // so that a crash before the put below starts over
       password = BearerTokens.random();
       var unused =
           BrokerAnswers.found(
@@ -119,7 +120,7 @@ public final class HomeAssistantFeature implements Feature {
     return requireNonNull(password);
   }
 
-  /// The port may have changed.
+  /// Announces the node again, because the port may have changed.
   @Override
   public Runnable reconfigure(Configuration next) {
     return () -> workers.forEach(Worker::wake);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/// Calls the API of the Supervisor.
+/// A client for the Supervisor's API.
 record SupervisorClient(AppKeys keys) implements Announcer.Supervisor {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int ANSWER_BYTES_MAX = 1 << 20;

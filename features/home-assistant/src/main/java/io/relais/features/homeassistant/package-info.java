@@ -1,4 +1,4 @@
-/// What the app for Home Assistant needs of its node.
+/// The node's support for running as a Home Assistant app.
 @NullMarked
 package io.relais.features.homeassistant;
 

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Against a stand-in that follows the source of the Supervisor.
+/// Tests [Announcer] against a fake Home Assistant Supervisor that is modelled on the Supervisor's
+/// source code.
 class AnnouncerTest {
   private final ObjectNode service = Json.MAPPER.createObjectNode();
   private final List<String> changes = new ArrayList<>();

@@ -18,10 +18,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Passes to a subquery what InfluxQL lets it inherit: the time range, the tags of `GROUP BY`, the
-/// order, and the interval and the time zone unless it has its own.
+/// Passes the inherited clauses of an enclosing query to a subquery, as InfluxQL defines: the time
+/// range, the `GROUP BY` tags and the order, and also the interval and the time zone unless the
+/// subquery has its own.
 ///
-/// @param toNanos the last time in the statement's range
+/// @param toNanos the inclusive end of the statement's time range
 record EnclosingQuery(Select statement, long fromNanos, long toNanos) {
   private static final Reference TIME = new Reference("time", Cast.NONE);
 
@@ -33,7 +34,7 @@ record EnclosingQuery(Select statement, long fromNanos, long toNanos) {
     }
     long interval = statement.groupBy().intervalNanos();
     boolean aggregates = calls(subquery).anyMatch(EnclosingQuery::isAggregate);
-    // A transformation of raw values gets no buckets, but its unit and its earlier values do
+    // A transformation of raw values gets no buckets, but its unit and how far it looks back still
     // depend on the interval.
     boolean passesInterval = interval > 0 && !subquery.groupBy().hasInterval();
     boolean isRawWithInterval = passesInterval && !aggregates;
@@ -54,7 +55,9 @@ record EnclosingQuery(Select statement, long fromNanos, long toNanos) {
         subquery.zone().equals(ZoneOffset.UTC) ? statement.zone() : subquery.zone());
   }
 
-  /// A wildcard or a regular expression matches only the tags that the subquery returns.
+  /// Returns the subquery's tags plus the tags that the enclosing query lists by name. A wildcard
+  /// or a regular expression is not inherited, because it matches only the tags that the subquery
+  /// returns.
   private List<NameFilter> tags(Select subquery) {
     return Stream.concat(
             subquery.groupBy().tags().stream(),
@@ -62,7 +65,8 @@ record EnclosingQuery(Select statement, long fromNanos, long toNanos) {
         .toList();
   }
 
-  /// @param extraNanos how far transformations look back, in the order of the result
+  /// @param extraNanos how far transformations look back. In descending order, this extends the end
+  ///   of the range instead of the start
   private @Nullable Expression withRange(@Nullable Expression condition, long extraNanos) {
     List<Expression> all = new ArrayList<>(Stream.ofNullable(condition).toList());
     boolean isDescending = statement.isDescending();
@@ -81,7 +85,7 @@ record EnclosingQuery(Select statement, long fromNanos, long toNanos) {
     return FieldFunction.aggregateNamed(call.name()) != null;
   }
 
-  /// The most that any of its functions needs.
+  /// Returns the largest number of preceding buckets that any function of the statement needs.
   private static int earlierBuckets(Select select) {
     return calls(select)
         .mapToInt(call -> (int) calls(call).filter(EnclosingQuery::looksBack).count())

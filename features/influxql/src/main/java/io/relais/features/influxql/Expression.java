@@ -13,7 +13,7 @@ sealed interface Expression {
     FIELD
   }
 
-  /// @param value a `Long`, a `Double` or a `String`. `true` and `false` are 1 and 0
+  /// @param value a `Long`, a `Double` or a `String`. `true` and `false` are represented as 1 and 0
   record Literal(Object value) implements Expression {}
 
   record DurationLiteral(long nanos) implements Expression {}
@@ -25,7 +25,7 @@ sealed interface Expression {
 
   record Wildcard(Cast cast) implements Expression {}
 
-  /// @param name in lower case
+  /// @param name the function name in lower case
   record Call(String name, List<Expression> arguments) implements Expression {}
 
   record Binary(Expression left, Operator operator, Expression right) implements Expression {}

@@ -25,7 +25,8 @@ import tools.jackson.databind.JsonNode;
 final class ExpressionParser {
   private static final int DEPTH_MAX = 64;
 
-  /// From the lowest precedence to the highest. A symbol comes before those that it starts with.
+  /// The operators, from lowest to highest precedence. A symbol is listed before its prefixes, such
+  /// as `<=` before `<`.
   private static final List<List<Map.Entry<String, Operator>>> OPERATORS =
       List.of(
           List.of(
@@ -96,7 +97,8 @@ final class ExpressionParser {
     return null;
   }
 
-  /// A chain like `a + b + c` makes a deep tree without any parentheses.
+  /// Returns the depth of the expression tree. A chain like `a + b + c` creates a deep tree without
+  /// any parentheses.
   private static int depth(Expression expression) {
     return expression instanceof Binary binary
         ? 1 + Math.max(depth(binary.left()), depth(binary.right()))

@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A checked function call in `SELECT`, such as `derivative(mean("power"), 1s)`.
+/// A validated function call in `SELECT`, such as `derivative(mean("power"), 1s)`.
 ///
-/// @param aggregate null: the transformations apply to the raw values
-/// @param transformations from the innermost to the outermost
-/// @param tags of `top()` and `bottom()`, which choose at most one point for each combination of
-///   their values
+/// @param aggregate the aggregate, or null if the transformations apply to the raw values
+/// @param transformations ordered from innermost to outermost
+/// @param tags the tag arguments of `top()` or `bottom()`, which select at most one point per
+///   combination of tag values
 record FieldFunction(
     Reference field,
     @Nullable Aggregate aggregate,
@@ -35,7 +35,7 @@ record FieldFunction(
           .distinct()
           .toList();
 
-  /// @param intervalNanos of `GROUP BY time()`, or 0
+  /// @param intervalNanos the interval of `GROUP BY time()`, or 0 if there is none
   static FieldFunction of(Call call, long intervalNanos) {
     Aggregate.Kind aggregate = aggregateNamed(call.name());
     if (aggregate == Aggregate.Kind.TOP || aggregate == Aggregate.Kind.BOTTOM) {
@@ -77,7 +77,7 @@ record FieldFunction(
     return new FieldFunction(field(call), null, List.of(transformation), List.of());
   }
 
-  /// `top(field, tag..., count)` or `bottom()`.
+  /// Parses `top(field, tag..., count)` or the equivalent `bottom()` call.
   private static FieldFunction extremes(Call call, Aggregate.Kind kind) {
     List<Expression> arguments = call.arguments();
     if (arguments.size() < 2
@@ -108,7 +108,7 @@ record FieldFunction(
 
   private static Reference field(Call call) {
     if (!call.arguments().isEmpty() && call.arguments().getFirst() instanceof Reference field) {
-      // So that last(a) and last(a::field) are the same function.
+      // Normalize the cast, so that last(a) and last(a::field) are the same function.
       return field.cast() == Cast.NONE ? new Reference(field.name(), Cast.FIELD) : field;
     }
     throw new QueryException(
@@ -189,7 +189,7 @@ record FieldFunction(
     return aggregate != null && aggregate.kind().choosesSeveral();
   }
 
-  /// Whether each result is the value of some point.
+  /// Whether each result is the unchanged value of a stored point.
   boolean returnsStoredValues() {
     return isSelector()
         || returnsSeveralRows()
@@ -204,8 +204,8 @@ record FieldFunction(
         && (transformations.isEmpty() || aggregate.kind().isCount());
   }
 
-  /// Whether the result is wrong if a value counts in a neighboring bucket. A mean or an extreme
-  /// only becomes less precise.
+  /// Whether the result would be wrong if a value were counted in a neighboring bucket. A mean,
+  /// minimum or maximum only becomes less precise.
   boolean needsExactBuckets() {
     return !transformations.isEmpty()
         || (aggregate != null

@@ -18,7 +18,8 @@ record Fill(Mode mode, @Nullable Number number) {
     NUMBER
   }
 
-  /// An empty bucket has the count 0 unless the statement asks for something else.
+  /// Returns the fill to use for an aggregate. The count of an empty bucket is 0, unless the
+  /// statement specifies another fill.
   Fill forAggregate(Aggregate aggregate) {
     return mode == Mode.NULL && aggregate.kind().isCount() ? new Fill(Mode.NUMBER, 0L) : this;
   }

@@ -26,13 +26,13 @@ final class GroupedRows {
     return byGroup.values().stream().allMatch(condition);
   }
 
-  /// Rows with the same time keep their order.
+  /// Sorts the rows of each group. Rows with the same time keep their order.
   void sortByTime(boolean isDescending) {
     Comparator<Row> ascending = Comparator.comparingLong(row -> row.timeNanos);
     byGroup.values().forEach(rows -> rows.sort(isDescending ? ascending.reversed() : ascending));
   }
 
-  /// Groups to which no row was added stay empty.
+  /// Applies `change` to the rows of each group. Groups to which no row was added stay empty.
   void replace(UnaryOperator<List<Row>> change) {
     byGroup.replaceAll((group, rows) -> change.apply(rows));
   }

@@ -9,7 +9,8 @@ interface InfluxEndpoint extends ForeignEndpoint {
   Permission READ = new Permission(Role.VIEWER, "history:read");
   Permission WRITE = new Permission(Role.OPERATOR, "points:write");
 
-  /// Clients refuse a server without a version. This is the version that the tests compare with.
+  /// Returns the version headers, without which clients reject the server. The version is the
+  /// InfluxDB release that the tests compare against.
   @Override
   default Map<String, String> headers() {
     return Map.of("X-Influxdb-Version", "1.6.7", "X-Influxdb-Build", "Relais");

@@ -10,7 +10,7 @@ import java.io.OutputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Adds the endpoints of InfluxDB 1 to the admin port.
+/// Adds the InfluxDB 1 endpoints to the admin port.
 public final class InfluxQlFeature implements Feature {
   public static final class Factory implements FeatureFactory<InfluxQlFeature> {
     @Override
@@ -36,7 +36,8 @@ public final class InfluxQlFeature implements Feature {
     }
   }
 
-  /// @param refusal null: every request succeeds with an empty response
+  /// @param refusal the error message for every request, or null if every request succeeds with an
+  ///   empty response
   private record FixedEndpoint(@Nullable String refusal) implements InfluxEndpoint {
     @Override
     public List<Permission> permissions() {

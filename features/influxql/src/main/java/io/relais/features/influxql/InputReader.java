@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the query thread.
 final class InputReader {
-  /// Functions that one scan can answer together.
+  /// The key that groups the functions which a single scan can compute together.
   private record Batch(Column field, int earlierBuckets) {}
 
   private final Statement.Select statement;
@@ -38,7 +38,7 @@ final class InputReader {
   private final Schema schema;
   private final Schema.Table table;
 
-  /// @param buckets null: the statement does not group by time
+  /// @param buckets the time buckets, or null if the statement does not group by time
   InputReader(
       Statement.Select statement,
       Snapshot snapshot,
@@ -54,9 +54,9 @@ final class InputReader {
     this.table = table;
   }
 
-  /// As in InfluxDB, `LIMIT` and `OFFSET` apply to each function separately.
+  /// Reads the input rows. As in InfluxDB, `LIMIT` and `OFFSET` apply to each function separately.
   ///
-  /// @return the rows of each function, or a single element whose rows have all inputs
+  /// @return the rows of each function, or a single element whose rows contain all inputs
   List<GroupedRows> read(Projection projection) {
     if (projection.functions.isEmpty()) {
       return List.of(rawRows(projection.references, statement.rows()));
@@ -113,7 +113,8 @@ final class InputReader {
 
   // ---- points
 
-  /// Reads enough points for the `LIMIT` of a transformation, which may skip any number of them.
+  /// Reads enough points to satisfy `LIMIT` after the transformations, which may skip any number of
+  /// points.
   private GroupedRows rawInput(FieldFunction function) {
     long neededRows = statement.rows().end();
     List<Reference> field = List.of(function.field());
@@ -134,7 +135,8 @@ final class InputReader {
     if (fields.isEmpty()) {
       return rows;
     }
-    // A chart of a time range must not silently lack the part whose points have expired.
+    // Fail rather than let a chart silently omit the part of its time range whose points have
+    // expired.
     boolean wantsNewest = statement.isDescending() && page.limit() > 0;
     if (!wantsNewest
         && (scan.fromNanos() != WhereClause.NO_START || scan.toNanos() != WhereClause.NO_END)) {
@@ -173,7 +175,7 @@ final class InputReader {
     return rows;
   }
 
-  /// The rows of `distinct()`, `top()` or `bottom()`. They are never filled.
+  /// Returns the rows of `distinct()`, `top()` or `bottom()`. `fill()` never applies to these rows.
   private GroupedRows severalRows(FieldFunction function, List<Reference> others) {
     var rows = new GroupedRows();
     Column field = columnOf(function);
@@ -240,7 +242,8 @@ final class InputReader {
         .toList();
   }
 
-  /// Adds a row for each point, with a value for each field or tag among the references.
+  /// Returns a consumer that adds a row for each point, with a value for each referenced field or
+  /// tag.
   private Snapshot.PointConsumer collector(
       List<Reference> references, GroupedRows rows, LongUnaryOperator rowTime) {
     List<Column> fields = fieldsOf(references);
@@ -301,7 +304,8 @@ final class InputReader {
 
   private GroupedRows integralRows(FieldFunction function, Column field) {
     Scan extended = withEarlierBuckets(function.earlierBuckets());
-    // Without buckets, InfluxDB gives the start of the range only to an integral of integers.
+    // Without buckets, InfluxDB timestamps an integral with the start of the range only if the
+    // field has integers.
     boolean isAtEpoch =
         buckets == null && snapshot.typeOf(table.measurement(), field) != ValueType.INTEGER;
     long[] starts = isAtEpoch ? new long[] {0} : bucketStarts(extended, field);
@@ -327,7 +331,8 @@ final class InputReader {
             .formatted(table.measurement().name(), 15 * quarters));
   }
 
-  /// Lets a transformation have a value for the first bucket of the result.
+  /// Extends the scan by `count` preceding buckets, so that a transformation has a value for the
+  /// first bucket of the result.
   private Scan withEarlierBuckets(int count) {
     long nanos = Math.multiplyExact(statement.groupBy().intervalNanos(), count);
     if (statement.isDescending()) {
@@ -346,7 +351,7 @@ final class InputReader {
     return buckets.starts(hasStart ? range.fromNanos() : firstTime(range, field), range.toNanos());
   }
 
-  /// The time of the first value, or the end of the range if it has none.
+  /// Returns the time of the first value, or the end of the range if the range has no values.
   private long firstTime(Scan range, Column field) {
     var times = new LongSummaryStatistics();
     times.accept(range.toNanos());

@@ -5,15 +5,15 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Joins the areas of time buckets to the result of `integral()`. As in InfluxDB, the line between
-/// two buckets is cut where the earlier bucket ends, and its rest belongs to the later one. Buckets
-/// without points get no row.
+/// Combines the areas of the time buckets into the result of `integral()`. As in InfluxDB, the line
+/// between the points of two buckets is cut where the earlier bucket ends, and the remainder counts
+/// toward the later bucket. Buckets without points get no row.
 final class Integral {
   private Integral() {}
 
-  /// @param areas of one group, in any order
-  /// @param starts the times of the rows, by bucket
-  /// @return ascending
+  /// @param areas the areas of one group, in any order
+  /// @param starts the timestamps of the rows, indexed by bucket
+  /// @return the rows in ascending order of time
   static List<Row> of(List<Area> areas, long[] starts, double unitNanos) {
     List<Area> sorted = areas.stream().sorted(Comparator.comparingInt(Area::bucket)).toList();
     List<Row> rows = new ArrayList<>();

@@ -14,7 +14,7 @@ import java.util.function.IntPredicate;
 final class Lexer {
   private static final int EXCERPT_CHARS_MAX = 40;
 
-  /// These words need quotes to be names. InfluxDB reserves many more.
+  /// Words that must be quoted to be used as names. InfluxDB reserves many more.
   private static final Set<String> RESERVED =
       Set.of(
           "select", "from", "where", "group", "by", "order", "limit", "slimit", "soffset", "and",
@@ -40,7 +40,7 @@ final class Lexer {
     return query.startsWith(symbol, position);
   }
 
-  /// Consumes a symbol, or a keyword in any case, if it is next.
+  /// Consumes the given symbol or case-insensitive keyword if it is the next token.
   boolean accept(String token) {
     boolean isNext = isLetter(token.charAt(0)) ? peekWord().equalsIgnoreCase(token) : isAt(token);
     if (isNext) {
@@ -55,7 +55,8 @@ final class Lexer {
     }
   }
 
-  /// The letters and digits at the position, which may be none.
+  /// Returns the letters and digits at the current position without consuming them. The result may
+  /// be empty.
   String peekWord() {
     return query.substring(position, endOf(position, c -> isLetter(c) || isDigit(c)));
   }
@@ -106,7 +107,7 @@ final class Lexer {
     };
   }
 
-  /// The source of a regular expression, without the slashes around it.
+  /// Reads a regular expression and returns its source, without the enclosing slashes.
   String regex() {
     if (!isAt("/")) {
       throw unexpected("regular expression");
@@ -125,7 +126,7 @@ final class Lexer {
     return isDigit(charAt(position)) || (isAt(".") && isDigit(charAt(position + 1)));
   }
 
-  /// An integer, a floating-point number, or a duration like `1h30m`.
+  /// Reads an integer, a floating-point number, or a duration like `1h30m`.
   Expression number() {
     int start = position;
     String token = query.substring(start, endOf(start, c -> isDigit(c) || isLetter(c) || c == '.'));
@@ -145,7 +146,7 @@ final class Lexer {
     }
   }
 
-  /// Also skips the white space and the comments after the token.
+  /// Consumes `chars` characters, and any whitespace and comments that follow them.
   private void advance(int chars) {
     position = endOf(position + chars, Character::isWhitespace);
     while (isAt("--") || isAt("/*")) {

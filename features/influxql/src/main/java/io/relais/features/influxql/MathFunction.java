@@ -40,7 +40,7 @@ enum MathFunction {
     return this == ATAN2 || this == LOG || this == POW ? 2 : 1;
   }
 
-  /// @param second is ignored by functions of one number
+  /// @param second ignored by functions that take one argument
   Number apply(Number first, Number second) {
     if (first instanceof Long integer && integer != Long.MIN_VALUE) {
       if (this == ABS) {
@@ -73,7 +73,7 @@ enum MathFunction {
     };
   }
 
-  /// Exact for powers of two.
+  /// Returns the base-2 logarithm, which is exact for powers of two.
   private static double log2(double x) {
     int exponent = Math.getExponent(x);
     return exponent + Math.log(Math.scalb(x, -exponent)) / Math.log(2);

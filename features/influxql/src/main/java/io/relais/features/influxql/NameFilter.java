@@ -22,7 +22,7 @@ sealed interface NameFilter {
     };
   }
 
-  /// A cheap test that runs no regular expression.
+  /// Whether the name might match. This is a cheap test that runs no regular expression.
   default boolean mayMatch(String name) {
     return !(this instanceof OneOf) || matches(name);
   }

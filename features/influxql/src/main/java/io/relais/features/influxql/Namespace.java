@@ -7,7 +7,7 @@ import io.relais.telemetry.rule.Rule;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The database and the retention policy that a request names. An empty name means the default.
+/// The database and the retention policy that a request specifies. An empty name means the default.
 record Namespace(String database, String retentionPolicy) {
   static final String RETENTION_POLICY = "autogen";
 
@@ -15,12 +15,13 @@ record Namespace(String database, String retentionPolicy) {
     return new Namespace(name, retentionPolicy);
   }
 
-  /// False for the default database, which shows the data rules that read messages.
+  /// Whether this is a database other than the default database. The default database contains the
+  /// data rules that read messages.
   boolean isDatabase() {
     return !database.isEmpty() && !database.equals(Rule.DEFAULT_DATABASE);
   }
 
-  /// @param databases the names of all but the default database
+  /// @param databases the names of all databases except the default database
   void requireExists(List<String> databases) {
     if (isDatabase() && !databases.contains(database)) {
       throw new QueryException(

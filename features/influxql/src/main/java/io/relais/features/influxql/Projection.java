@@ -51,7 +51,8 @@ final class Projection {
     }
   }
 
-  /// Such a statement returns particular points, with their times and their other values.
+  /// Whether the only function is a selector. Such a statement returns individual points, with
+  /// their timestamps and their other values.
   boolean hasSingleSelector() {
     return functions.size() == 1 && functions.getFirst().isSelector();
   }
@@ -66,7 +67,7 @@ final class Projection {
         : formula;
   }
 
-  /// Whether an expression returns values of a boolean field as they are.
+  /// Whether an expression returns the values of a boolean field unchanged.
   private boolean isBoolean(Expression expression) {
     if (expression instanceof Call call && MathFunction.named(call.name()) == null) {
       FieldFunction function = FieldFunction.of(call, statement.groupBy().intervalNanos());
@@ -148,7 +149,8 @@ final class Projection {
     return ofFloats == function.resultType(ValueType.INTEGER) ? ofFloats : null;
   }
 
-  /// The value of each input in a row that lacks it: the number of `fill()`, or null.
+  /// Returns the value that each input has in a row that lacks it: the number given to `fill()`, or
+  /// null.
   @Nullable Object[] defaults() {
     Number number = statement.fill().number();
     @Nullable Object[] defaults = new Object[functions.size() + references.size()];

@@ -20,8 +20,9 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import tools.jackson.core.JacksonException;
 
-/// Handles `/query`. As in InfluxDB, a syntax error fails the whole request with the status 400.
-/// Any other error is the result of its statement, and the following statements do not run.
+/// Handles `/query`. As in InfluxDB, a syntax error fails the whole request with status 400. Any
+/// other error is returned as the result of the statement that caused it, and the following
+/// statements do not run.
 ///
 /// Owner: any thread that may block. Limits: a statement may read and return one value per
 /// [#HEAP_BYTES_PER_VALUE] of heap, and at most [#VALUES_MAX].
@@ -65,7 +66,7 @@ final class QueryEndpoint implements InfluxEndpoint {
         case Statement.Select unused -> READ.require(caller);
         case Statement.ShowSchema unused -> READ.require(caller);
         case Statement.CreateDatabase create -> authorize(create, request);
-        // Writers check with these whether their database exists.
+        // Clients that only write use these statements to check whether their database exists.
         case Statement.ShowDatabases unused -> {}
         case Statement.ShowRetentionPolicies unused -> {}
       }
@@ -94,7 +95,7 @@ final class QueryEndpoint implements InfluxEndpoint {
     }
   }
 
-  /// Runs statements that the caller may run.
+  /// Runs the statements and writes the response. The statements must already be authorized.
   void respond(
       List<Statement> statements,
       Map<String, String> parameters,

@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Computes the [Aggregate]s for the rows of subqueries. The points are in the order of their
-/// times, and each has a value in the field.
+/// Computes the [Aggregate]s over the rows of subqueries. The points must be sorted by time, and
+/// each must have a value for the field.
 final class Reducer {
   private Reducer() {}
 
@@ -47,7 +47,7 @@ final class Reducer {
     };
   }
 
-  /// The points that any selector chooses.
+  /// Returns the points that the selector chooses. Works for every kind of selector.
   static List<Point> selectAll(Aggregate selector, List<Point> points, Column field) {
     Comparator<Point> byValue =
         Comparator.comparing(point -> valueOf(point, field), Reducer::compare);
@@ -66,7 +66,7 @@ final class Reducer {
     };
   }
 
-  /// @return null for a percentile of too few values
+  /// @return null if there are too few values for the requested percentile
   private static @Nullable Point select(Aggregate selector, List<Point> points, Column field) {
     Comparator<Point> byValue =
         Comparator.comparing(point -> valueOf(point, field), Reducer::compare);
@@ -107,7 +107,7 @@ final class Reducer {
     }
     return left instanceof Long a && right instanceof Long b
         ? Long.compare(a, b)
-        : Double.compare(number(left) + 0.0, number(right) + 0.0); // the sum turns -0.0 into 0.0
+        : Double.compare(number(left) + 0.0, number(right) + 0.0); // adding 0.0 turns -0.0 into 0.0
   }
 
   private static Number sum(List<Object> values) {

@@ -6,10 +6,10 @@ import io.relais.broker.rewrite.Regexes;
 import java.util.regex.Matcher;
 
 /// Compiles the regular expressions of one request. RE2 matches in linear time, but its Java port
-/// does not limit the work of compiling, so this class does.
+/// does not limit the cost of compilation, so this class does.
 ///
-/// Owner: the thread of the request. Limits: [#SIZE_MAX] for all expressions together, and
-/// [#GROUPS_MAX] for each.
+/// Owner: the request thread. Limits: [#SIZE_MAX] for all expressions together, and [#GROUPS_MAX]
+/// per expression.
 final class RegexCompiler {
   private static final int SIZE_MAX = 100_000;
   private static final int GROUPS_MAX = 100;
@@ -23,7 +23,8 @@ final class RegexCompiler {
 
   /// @throws PatternSyntaxException if the expression is invalid or exceeds a limit
   Pattern compile(String source) {
-    // An upper bound that needs no parser: it assumes that each repeated group is the whole source.
+    // Estimate an upper bound of the compiled size without parsing, by assuming that each repeated
+    // group spans the whole source.
     double size = source.length();
     double copies = 1;
     int groups = 0;
@@ -54,7 +55,8 @@ final class RegexCompiler {
     return Regexes.compile(source);
   }
 
-  /// The number of characters in ranges like `[a-z]`, which are folded one by one.
+  /// Returns the number of characters in ranges like `[a-z]`, because RE2 case-folds each of them
+  /// individually.
   private static long caseFoldingSize(String source) {
     if (source.contains("\\x{")) {
       throw new PatternSyntaxException("(?i) is not supported together with \\x{...}");

@@ -17,10 +17,10 @@ import tools.jackson.core.JsonGenerator;
 /// Owner: the thread of the request.
 final class ResponseWriter {
   private final JsonGenerator json;
-  private final long epochNanos; // 0: times are in the format of RFC 3339
+  private final long epochNanos; // nanoseconds per time unit, or 0 for RFC 3339 timestamps
   private int statementId;
 
-  /// @param epoch the unit of times; empty: RFC 3339
+  /// @param epoch the unit of timestamps, or empty for RFC 3339 timestamps
   ResponseWriter(OutputStream response, String epoch, boolean isPretty) {
     epochNanos = TimeLiterals.unitNanos(epoch);
     if (epochNanos == 0 && !epoch.isEmpty() && !epoch.equals("rfc3339")) {

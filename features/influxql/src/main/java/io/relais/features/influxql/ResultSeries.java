@@ -5,8 +5,8 @@ import java.util.Map;
 
 /// One table in the result of a statement.
 ///
-/// @param name empty: it has none
-/// @param hasTime whether the first column is the time of each row
+/// @param name the name of the table, or empty if it has none
+/// @param hasTime whether the first column is the timestamp of each row
 record ResultSeries(
     String name, Map<String, String> tags, List<String> columns, boolean hasTime, List<Row> rows) {
 

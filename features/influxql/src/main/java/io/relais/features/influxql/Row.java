@@ -2,7 +2,7 @@ package io.relais.features.influxql;
 
 import org.jspecify.annotations.Nullable;
 
-/// A time with one or more values.
+/// A timestamp with one or more values.
 final class Row {
   final long timeNanos;
   final @Nullable Object[] values;

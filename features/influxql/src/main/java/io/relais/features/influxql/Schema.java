@@ -21,18 +21,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the query thread.
 final class Schema {
-  /// InfluxDB sorts by UTF-8 bytes. Java's order differs for characters beyond U+FFFF.
+  /// Sorts strings by their UTF-8 bytes, as InfluxDB does. Java's natural order differs for
+  /// characters beyond U+FFFF.
   static final Comparator<String> ORDER = Schema::compareCodePoints;
 
   /// One measurement.
   ///
-  /// @param fields by name
+  /// @param fields the measurement's fields, by name
   record Table(Measurement measurement, SortedMap<String, Column> fields) {}
 
   final List<Table> tables = new ArrayList<>();
   final NavigableSet<String> tagKeys = new TreeSet<>(ORDER);
 
-  /// If measurements disagree about a field, float wins over integer, and integer over string.
+  /// The type of each field. If the type differs between measurements, float takes precedence over
+  /// integer, and integer over string.
   final SortedMap<String, ValueType> fieldTypes = new TreeMap<>(ORDER);
 
   private final Map<String, Boolean> hasOnlyBooleans = new HashMap<>(); // by field
@@ -62,8 +64,8 @@ final class Schema {
     tables.sort(Comparator.comparing(table -> table.measurement.name(), ORDER));
   }
 
-  /// A field of InfluxDB has one type, so the strings of a field that also has numbers get the
-  /// suffix `_text`, as in SQL and in sinks.
+  /// Adds a measurement. An InfluxDB field has a single type, so if a field has both numbers and
+  /// strings, the strings become a separate field with the suffix `_text`, as in SQL and in sinks.
   private void add(Measurement measurement) {
     SortedMap<String, Column> fields = new TreeMap<>(ORDER);
     measurement.columns(Column.Kind.NUMBER).forEach(column -> fields.put(nameOf(column), column));
@@ -100,13 +102,15 @@ final class Schema {
     return filter.matches(name);
   }
 
-  /// A name without a cast is a field if any of the measurements has such a field.
+  /// Whether the reference is a field. A name without a cast is a field if any of the measurements
+  /// has a field of that name.
   boolean isField(Reference reference) {
     return reference.cast() == Cast.FIELD
         || (reference.cast() == Cast.NONE && fieldTypes.containsKey(reference.name()));
   }
 
-  /// Booleans are integers until they appear in a result.
+  /// Whether the reference is a field that contains only booleans. Booleans are handled as integers
+  /// until they are written to a result.
   boolean isBoolean(Reference reference) {
     return isField(reference) && hasOnlyBooleans.getOrDefault(reference.name(), false);
   }

@@ -102,7 +102,8 @@ final class SelectList {
     return new Call(call.name(), arguments);
   }
 
-  /// As in InfluxDB, a wildcard or a regular expression in `GROUP BY` leaves out all tags.
+  /// Returns the fields and tags that match a wildcard or a regular expression. As in InfluxDB, no
+  /// tags match if `GROUP BY` also contains a wildcard or a regular expression.
   private List<Reference> matching(Expression pattern) {
     boolean includesTags = groupBy.tags().stream().allMatch(NameFilter.OneOf.class::isInstance);
     Cast cast = pattern instanceof Wildcard wildcard ? wildcard.cast() : Cast.NONE;
@@ -121,7 +122,7 @@ final class SelectList {
         .toList();
   }
 
-  /// The names of all columns. A name that is taken gets a suffix, as in `mean` and `mean_1`.
+  /// Returns the names of all columns. A duplicate name gets a suffix, as in `mean` and `mean_1`.
   List<String> names() {
     Set<String> taken = new HashSet<>();
     columns.stream().flatMap(column -> Stream.ofNullable(column.alias())).forEach(taken::add);

@@ -19,11 +19,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a `SELECT`. For each measurement, it groups the selected series, lets an [InputReader] read
+/// Runs a `SELECT`. For each measurement, it groups the selected series, has an [InputReader] read
 /// the rows of each function, and joins these rows by time.
 ///
-/// Owner: the query thread. Limits: one budget for what it returns, and one for what it reads,
-/// which includes all that its subqueries read and return.
+/// Owner: the query thread. Limits: one budget for the values returned, and one for the values
+/// read. The read budget also covers everything that subqueries read and return.
 final class SelectQuery {
   private final Statement.Select statement;
   private final Snapshot snapshot;
@@ -37,7 +37,7 @@ final class SelectQuery {
   private final ValueBudget readBudget;
   private final ValueBudget resultBudget;
 
-  /// Runs the subqueries of the statement.
+  /// Prepares the query, and already runs the statement's subqueries.
   SelectQuery(
       Statement.Select statement,
       Snapshot stored,
@@ -138,8 +138,8 @@ final class SelectQuery {
     return List.copyOf(groups.values());
   }
 
-  /// Applies `SLIMIT` and `SOFFSET`. InfluxDB counts the groups in another order than it returns
-  /// them: by the tag keys that they have, and then by the values.
+  /// Applies `SLIMIT` and `SOFFSET`. For these clauses, InfluxDB orders the groups differently than
+  /// in the result: first by their tag keys, and then by their tag values.
   private List<List<Series>> page(List<List<Series>> groups) {
     if (statement.series().of(groups).size() == groups.size()) {
       return groups;
@@ -166,9 +166,9 @@ final class SelectQuery {
     return tags;
   }
 
-  /// Returns a row for each time at which an input has one.
+  /// Returns a row for each timestamp at which any input has a row.
   ///
-  /// @param inputs either one value per input, or a single input with all values
+  /// @param inputs either several inputs with one value each, or a single input with all values
   private List<Row> join(List<GroupedRows> inputs, int group) {
     List<Deque<Row>> pending = new ArrayList<>();
     inputs.forEach(input -> pending.add(new ArrayDeque<>(input.of(group))));

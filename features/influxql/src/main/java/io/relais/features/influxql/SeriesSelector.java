@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the query thread.
 final class SeriesSelector {
-  /// @param filter null: all points of these series match
+  /// @param filter the filter for the points, or null if all points of these series match
   record Selection(List<Series> series, @Nullable PointFilter filter) {}
 
-  /// A [Selection] by the indexes of its series.
+  /// A [Selection] whose series are given by their indexes.
   private record Match(BitSet series, @Nullable PointFilter filter) {}
 
   private final Schema schema;
@@ -39,7 +39,8 @@ final class SeriesSelector {
   private final Snapshot snapshot;
   private final ValueBudget budget;
   private final List<Series> allSeries;
-  private final Map<String, List<String>> tagValues = new HashMap<>(); // by key, for each series
+  // by tag key, the value in each series
+  private final Map<String, List<String>> tagValues = new HashMap<>();
 
   SeriesSelector(Schema schema, Schema.Table table, Snapshot snapshot, ValueBudget budget) {
     this.schema = schema;
@@ -157,7 +158,8 @@ final class SeriesSelector {
         index -> left.get(index).equals(right.get(index)) == (operator == Operator.EQUAL));
   }
 
-  /// The value of a tag or of a string literal for each series, or null for any other operand.
+  /// Returns the value of a tag or of a string literal for each series, or null for any other
+  /// operand.
   private @Nullable List<String> strings(Expression expression) {
     if (expression instanceof Reference tag && isTag(tag)) {
       return schema.tagKeys.contains(tag.name())
@@ -183,7 +185,8 @@ final class SeriesSelector {
 
   // ---- fields
 
-  /// As in InfluxDB, strings have no order, and a comparison of different types is always false.
+  /// Evaluates a comparison of fields. As in InfluxDB, strings cannot be compared by order, and a
+  /// comparison of different types is always false.
   private Match compareFields(Binary comparison) {
     Operator operator = comparison.operator();
     Operand left = operand(comparison.left());
@@ -197,7 +200,7 @@ final class SeriesSelector {
         || (isString(left) && !isEquality(operator) && !operator.isMatch())) {
       return new Match(new BitSet(), null);
     }
-    // Dashboards switch conditions off with 1 = 1, which must not keep a query from using
+    // Dashboards disable conditions with 1 = 1, which must not prevent a query from using
     // summaries.
     if (left instanceof PointFilter.Constant && left.equals(right) && isEquality(operator)) {
       return seriesWhere(index -> operator == Operator.EQUAL);
@@ -205,7 +208,7 @@ final class SeriesSelector {
     return new Match(everySeries(), new PointFilter.Comparison(left, operator, right));
   }
 
-  /// @return null if it has no value in any point
+  /// @return null if the expression has no value for any point
   private @Nullable Operand operand(Expression expression) {
     if (expression instanceof Literal(Object value)) {
       return new PointFilter.Constant(value);

@@ -18,8 +18,8 @@ final class SeveralRows {
 
   private SeveralRows() {}
 
-  /// @param chosen with the times of their points, in any order
-  /// @param starts of the buckets
+  /// @param chosen the selected rows, with the timestamps of their points, in any order
+  /// @param starts the start times of the buckets
   static List<Row> arrange(
       List<Row> chosen, Aggregate selector, long[] starts, boolean isDescending) {
     NavigableMap<Long, List<Row>> buckets = new TreeMap<>();
@@ -40,7 +40,7 @@ final class SeveralRows {
     return rows;
   }
 
-  /// In the order in which the values first occur, but with the time of the bucket.
+  /// Orders the values by their first occurrence, and gives each row the start time of the bucket.
   private static List<Row> distinct(List<Row> rows, long startNanos) {
     return rows.stream()
         .sorted(BY_TIME.thenComparing(BY_VALUE))
@@ -48,7 +48,8 @@ final class SeveralRows {
         .toList();
   }
 
-  /// By time. Rows with the same time, as from a subquery, have the most extreme value first.
+  /// Returns the most extreme rows, sorted by time. Among rows with the same time, which a subquery
+  /// can produce, the most extreme value comes first.
   private static List<Row> extremes(List<Row> rows, Aggregate selector, boolean isDescending) {
     Comparator<Row> byRank = selector.kind() == Aggregate.Kind.TOP ? BY_VALUE.reversed() : BY_VALUE;
     return rows.stream()

@@ -40,7 +40,7 @@ final class ShowQuery {
     budget = new ValueBudget(valuesMax);
   }
 
-  /// @param names all but the default database
+  /// @param names the names of all databases except the default database
   static List<ResultSeries> databases(List<String> names) {
     return List.of(
         ResultSeries.untimed(
@@ -81,8 +81,9 @@ final class ShowQuery {
         .map(table -> Row.untimed(table.measurement().name()));
   }
 
-  /// InfluxDB applies each comparison to the whole measurement: `=` needs some series with that tag
-  /// value, and `!=` needs the tag, but no series with that value.
+  /// Whether the measurement matches the condition. InfluxDB applies each comparison to the
+  /// measurement as a whole: `=` requires a series with that tag value, and `!=` requires that the
+  /// tag exists but no series has that value.
   private boolean matches(Schema.Table table, Expression part) {
     if (part instanceof Junction junction) {
       Stream<Expression> parts = junction.conditions().stream();
@@ -106,7 +107,7 @@ final class ShowQuery {
     return candidates.stream().filter(series -> series.tags().containsKey(tag.name())).count();
   }
 
-  /// In line protocol, like `climate,room=living\ room`.
+  /// Returns the series keys in line protocol format, such as `climate,room=living\ room`.
   private Stream<Row> seriesKeys(Schema.Table table) {
     return series(table, condition).stream()
         .map(series -> seriesKey(table.measurement().name(), tagsOf(series)))
@@ -114,7 +115,8 @@ final class ShowQuery {
         .map(Row::untimed);
   }
 
-  /// Without the tag that holds the measurement in a database.
+  /// Returns the tags of a series, without the internal tag in which a database stores the
+  /// measurement name.
   private Map<String, String> tagsOf(Series series) {
     Map<String, String> tags = new TreeMap<>(series.tags());
     tags.keySet().retainAll(schema.tagKeys);
@@ -169,7 +171,8 @@ final class ShowQuery {
                             .toLowerCase(Locale.ROOT)));
   }
 
-  /// Grafana's builder sends its conditions on fields here too. They do not restrict the series.
+  /// Returns the series that match the filter. Grafana's query builder also sends conditions on
+  /// fields here, but they do not restrict the series.
   private List<Series> series(Schema.Table table, @Nullable Expression filter) {
     return new SeriesSelector(schema, table, snapshot, budget).select(filter).series();
   }

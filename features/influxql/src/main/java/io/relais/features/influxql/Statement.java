@@ -24,9 +24,9 @@ sealed interface Statement {
       Page rows)
       implements Statement {}
 
-  /// @param sources empty if it reads subqueries
-  /// @param rows from `LIMIT` and `OFFSET`
-  /// @param series from `SLIMIT` and `SOFFSET`
+  /// @param sources empty if the statement reads from subqueries
+  /// @param rows the page that `LIMIT` and `OFFSET` define
+  /// @param series the page that `SLIMIT` and `SOFFSET` define
   record Select(
       List<Field> fields,
       List<Source> sources,
@@ -40,7 +40,7 @@ sealed interface Statement {
       ZoneId zone)
       implements Statement {
 
-    /// Includes those of its subqueries.
+    /// Returns the sources of this statement and of all its subqueries.
     List<Source> allSources() {
       return Stream.concat(
               sources.stream(), subqueries.stream().flatMap(inner -> inner.allSources().stream()))
@@ -60,7 +60,7 @@ sealed interface Statement {
 
   record Field(Expression expression, @Nullable String alias) {}
 
-  /// @param intervalNanos 0: the statement does not group by time
+  /// @param intervalNanos the interval, or 0 if the statement does not group by time
   /// @param offset the second argument of `time()`
   record GroupBy(List<NameFilter> tags, long intervalNanos, Expression offset) {
     boolean hasInterval() {
@@ -68,7 +68,7 @@ sealed interface Statement {
     }
   }
 
-  /// @param limit 0: no limit
+  /// @param limit the maximum number of items, or 0 for no limit
   record Page(long limit, long offset) {
     <T> List<T> of(List<T> items) {
       return items.subList(

@@ -23,9 +23,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Parses the supported statements of InfluxQL, and names the construct in all others.
+/// Parses the supported InfluxQL statements. For any other statement, the error message names the
+/// unsupported construct.
 ///
-/// Owner: the thread of the request. Limits: [#CHARS_MAX], [#STATEMENTS_MAX] and [#NESTING_MAX].
+/// Owner: the request thread. Limits: [#CHARS_MAX], [#STATEMENTS_MAX] and [#NESTING_MAX].
 final class StatementParser {
   private static final int CHARS_MAX = 65_536;
   private static final int STATEMENTS_MAX = 100;
@@ -117,7 +118,7 @@ final class StatementParser {
       if (lexer.accept("DURATION")) {
         retention = retention();
       }
-      // Relais has no shards, and every node has all points.
+      // Ignore these options, because Relais has no shards and every node has all points.
       var unusedReplication = count("REPLICATION");
       if (lexer.accept("SHARD")) {
         lexer.expect("DURATION");

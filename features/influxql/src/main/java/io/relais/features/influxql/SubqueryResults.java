@@ -20,22 +20,23 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Lets a statement read the results of its subqueries like stored points.
+/// Lets a statement read the results of its subqueries as if they were stored points.
 ///
-/// The subqueries have applied the start of the time range. A row can still be older, because it
-/// has the start time of its bucket, so only the first bucket of the statement excludes rows.
+/// The subqueries have already applied the start of the time range. A row can still be older than
+/// that, because its timestamp is the start of its bucket. So this class excludes only rows that
+/// precede the statement's first bucket.
 ///
-/// Owner: the query thread. Limits: the rows count in the budget of the statement.
+/// Owner: the query thread. Limits: the rows count toward the statement's budget.
 final class SubqueryResults implements Snapshot {
   private interface BucketVisitor {
-    /// @param points ascending, and not empty
+    /// @param points the points of the bucket, oldest first. Never empty
     void visit(int group, int bucket, List<Point> points);
   }
 
   private final Snapshot stored;
   private final Map<String, SubqueryTable> tables = new LinkedHashMap<>();
 
-  /// @param stored only for its timeout
+  /// @param stored the snapshot of the stored points, used only to check the timeout
   SubqueryResults(Snapshot stored) {
     this.stored = stored;
   }
@@ -173,7 +174,7 @@ final class SubqueryResults implements Snapshot {
     }
   }
 
-  /// Oldest first.
+  /// Returns the points of a group that match the filter, oldest first.
   private List<Point> matching(Scan scan, int group, Predicate<Point> filter) {
     List<Point> points = new ArrayList<>();
     for (Series series : scan.groups().get(group)) {

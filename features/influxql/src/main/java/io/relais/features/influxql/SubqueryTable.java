@@ -14,12 +14,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The rows that subqueries have returned for one measurement. Their columns are its fields, and
-/// the tags of their `GROUP BY` are its tags.
+/// The rows that subqueries have returned for one measurement. The columns of the subqueries become
+/// the table's fields, and their `GROUP BY` tags become its tags.
 ///
 /// Owner: the query thread.
 final class SubqueryTable implements Measurement {
-  /// @param results those with these tags, one for each subquery
+  /// @param results the results that have these tags, one per subquery
   private record ResultsWithTags(String key, SortedMap<String, String> tags, List<Result> results)
       implements Series {
     @Override
@@ -38,7 +38,7 @@ final class SubqueryTable implements Measurement {
     }
   }
 
-  /// @param indexes of the values in a row, by the name of the column
+  /// @param indexes the index of each value in a row, by column name
   private record Result(Map<String, Integer> indexes, List<Row> rows) {}
 
   /// A row as a point of a series.
@@ -47,7 +47,7 @@ final class SubqueryTable implements Measurement {
       return row.timeNanos;
     }
 
-    /// @return null if the row has no value of the field's type, or one that is not a number
+    /// @return null if the row has no value of the field's type, or if the value is NaN
     @Nullable Object value(Column field) {
       Integer index = indexes.get(field.name());
       Object value = index == null ? null : row.values[index];
@@ -63,7 +63,7 @@ final class SubqueryTable implements Measurement {
   private final NavigableMap<String, Series> series = new TreeMap<>();
   private final Map<String, Column> tags = new LinkedHashMap<>();
 
-  /// Null for a column that has no value so far.
+  /// The type of each column, or null for a column that has no value so far.
   private final Map<String, @Nullable ValueType> types = new LinkedHashMap<>();
 
   private final Map<String, Boolean> hasOnlyBooleans = new HashMap<>(); // by column
@@ -75,7 +75,7 @@ final class SubqueryTable implements Measurement {
   void add(ResultSeries result) {
     Map<String, Integer> indexes = new HashMap<>();
     for (int i = 0; i + 1 < result.columns().size(); i++) {
-      String column = result.columns().get(i + 1); // the first one is the time
+      String column = result.columns().get(i + 1); // column 0 is the time
       indexes.put(column, i);
       ValueType type = types.get(column);
       for (Row row : result.rows()) {
@@ -95,7 +95,8 @@ final class SubqueryTable implements Measurement {
     ((ResultsWithTags) same).results.add(new Result(indexes, result.rows()));
   }
 
-  /// As between measurements, float wins over integer, and integer over string.
+  /// Widens a column's type to include the value. As between measurements, float takes precedence
+  /// over integer, and integer over string.
   private static @Nullable ValueType widen(@Nullable ValueType type, @Nullable Object value) {
     if (value == null) {
       return type;

@@ -14,9 +14,9 @@ import java.util.stream.LongStream;
 record TimeBuckets(long intervalNanos, long offsetNanos, ZoneId zone) {
   private static final int BUCKETS_MAX = 1_000_000;
 
-  /// The start times of the buckets that cover a range, which includes `toNanos`.
+  /// Returns the start times of the buckets that cover a range, including `toNanos`.
   ///
-  /// @throws ArithmeticException if a bucket is outside the range of times
+  /// @throws ArithmeticException if a bucket is outside the representable range of timestamps
   long[] starts(long fromNanos, long toNanos) {
     long count = Long.divideUnsigned(toNanos - fromNanos, intervalNanos);
     if (count < 0 || count >= BUCKETS_MAX) {
@@ -41,7 +41,8 @@ record TimeBuckets(long intervalNanos, long offsetNanos, ZoneId zone) {
   private long endOfBucket(long time) {
     long end = Math.addExact(truncate(time), intervalNanos);
     long adjusted = end + clockChange(time, end);
-    // If the clock skips the local time of the end, the bucket keeps its length.
+    // If a clock change skips the local time at which the bucket ends, the bucket keeps its normal
+    // length.
     return adjusted > time && utcOffset(adjusted) == utcOffset(end) ? adjusted : end;
   }
 
@@ -50,7 +51,8 @@ record TimeBuckets(long intervalNanos, long offsetNanos, ZoneId zone) {
         time, Math.floorMod(Math.addExact(time, utcOffset(time)), intervalNanos));
   }
 
-  /// Buckets that are not longer than the change keep their length.
+  /// Returns the change of the UTC offset between the two times, or 0 if the interval is no longer
+  /// than the change. Such short buckets keep their length.
   private long clockChange(long time, long border) {
     long change = utcOffset(time) - utcOffset(border);
     return Math.abs(change) < intervalNanos ? change : 0;

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 
 /// Evaluates times and durations, in nanoseconds.
 ///
-/// @param zone applies to dates and times without an offset
+/// @param zone the time zone for dates and times that have no UTC offset
 record TimeLiterals(long nowNanos, ZoneId zone) {
   private static final Pattern DURATION_PART = Pattern.compile("\\G(\\d++)(\\D*+)");
 
@@ -90,7 +90,7 @@ record TimeLiterals(long nowNanos, ZoneId zone) {
     return Duration.between(Instant.EPOCH, time).toNanos();
   }
 
-  /// @throws NumberFormatException if it is not like `1h30m`
+  /// @throws NumberFormatException if the string is not a duration like `1h30m`
   static long durationNanos(String duration) {
     Matcher part = DURATION_PART.matcher(duration);
     long nanos = 0;

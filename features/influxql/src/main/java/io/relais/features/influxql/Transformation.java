@@ -29,7 +29,7 @@ record Transformation(Kind kind, long argument) {
           .orElse(null);
     }
 
-    /// Whether it needs a value from before the time range.
+    /// Whether the transformation needs a value from before the time range.
     boolean looksBack() {
       return this != CUMULATIVE_SUM;
     }
@@ -43,8 +43,8 @@ record Transformation(Kind kind, long argument) {
     }
   }
 
-  /// How many buckets before the time range it reads. InfluxDB reads only one for a moving average
-  /// too, whatever its window.
+  /// Returns how many buckets before the time range the transformation reads. InfluxDB reads only
+  /// one bucket even for a moving average, regardless of its window.
   int earlierBuckets() {
     return kind.looksBack() ? 1 : 0;
   }
@@ -53,7 +53,7 @@ record Transformation(Kind kind, long argument) {
     return kind.isDerivative() || kind == Kind.MOVING_AVERAGE ? ValueType.FLOAT : input;
   }
 
-  /// @param rows in the order of the result
+  /// @param rows the input rows, in the order of the result
   List<Row> apply(List<Row> rows) {
     List<Row> numbers = rows.stream().filter(row -> row.value() instanceof Number).toList();
     return switch (kind) {
@@ -64,7 +64,8 @@ record Transformation(Kind kind, long argument) {
     };
   }
 
-  /// Only the first of several values with the same time counts.
+  /// Returns the differences or derivatives of consecutive values. If several values have the same
+  /// time, only the first is used.
   private List<Row> differences(List<Row> rows, boolean keepsNegative) {
     List<Row> result = new ArrayList<>();
     Row previous = null;

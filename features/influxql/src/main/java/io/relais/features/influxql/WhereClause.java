@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// A `WHERE` clause, split into its time range and its other conditions. As in InfluxDB, the time
 /// range applies to the whole statement, so `a OR b AND time > x` restricts `a` too.
 ///
-/// @param toNanos the last time in the range
-/// @param rest null: there are no conditions on tags or fields
+/// @param toNanos the inclusive end of the range
+/// @param rest the conditions on tags and fields, or null if there are none
 record WhereClause(long fromNanos, long toNanos, @Nullable Expression rest) {
   static final long NO_START = Long.MIN_VALUE;
   static final long NO_END = Long.MAX_VALUE;

@@ -8,8 +8,8 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 
-/// Handles `/write`, and `/api/v2/write` as InfluxDB 1.8 does. Telegraf drops a batch after any
-/// status from 400 to 499, so every temporary problem has the status 503.
+/// Handles `/write`, and also `/api/v2/write` in the way that InfluxDB 1.8 implements it. Telegraf
+/// drops a batch after any 4xx status, so every temporary problem is reported with status 503.
 ///
 /// Owner: any thread that may block.
 record WriteEndpoint(Databases databases, boolean isVersion2) implements InfluxEndpoint {

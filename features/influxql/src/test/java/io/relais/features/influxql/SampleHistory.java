@@ -26,7 +26,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import tools.jackson.databind.JsonNode;
 
-/// A history in memory with a few points in the first minutes of 2024, behind a [QueryEndpoint].
+/// An in-memory history with a few points in the first minutes of 2024, which tests query through a
+/// [QueryEndpoint].
 final class SampleHistory implements AutoCloseable {
   static final String HOSTILE = "x'); DROP TABLE \"plant\"; --%s $1 ?";
 
@@ -159,7 +160,8 @@ final class SampleHistory implements AutoCloseable {
     return response.toString(UTF_8);
   }
 
-  /// The rows of the result, with times as minutes and seconds, or the error.
+  /// Runs a query and returns the result rows, with times shortened to minutes and seconds. Returns
+  /// the error message if the query fails.
   String query(String query) {
     return query(1 << 30, query);
   }

@@ -10,8 +10,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The oracle test leaves out intervals like 2h at a clock change, where the buckets of InfluxDB
-/// overlap.
+/// Covers intervals like 2h at a daylight saving time change. The oracle test omits these cases,
+/// because InfluxDB's buckets overlap there.
 class TimeBucketsTest {
   @ParameterizedTest
   @CsvSource({

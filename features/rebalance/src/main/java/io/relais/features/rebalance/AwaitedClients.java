@@ -7,14 +7,16 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// The clients that a [Rebalancing] has disconnected, and that have not connected again yet.
+/// The clients that a [Rebalancing] has disconnected and that have not reconnected yet.
 ///
-/// A client without a persistent session may return with another client ID. Only the number of
-/// clients can show that. New clients raise that number too, so it must soon come back to exactly
-/// its old value and stay there. A client with an assigned ID always returns with another one, so
-/// for it the number only has to reach the old value.
+/// A client without a persistent session may reconnect with a different client ID, which can only
+/// be detected from the total number of clients. New clients raise that total too, so it must
+/// return to exactly its old value soon and then stay there. A client whose ID was assigned by the
+/// broker always reconnects with a different ID, so in that case the total only has to reach its
+/// old value.
 ///
-/// Owner: the thread `relais-rebalance`. Limits: the clients that are moved in ten seconds.
+/// Owner: the `relais-rebalance` thread. Limits: the number of clients that are moved in ten
+/// seconds.
 final class AwaitedClients {
   /// A node may need this long to release a session. Until then, the client still looks connected.
   private static final Duration RELEASE_TIME = Duration.ofSeconds(3);
@@ -22,19 +24,20 @@ final class AwaitedClients {
   private static final Duration RECOVERY_TIME_MAX = Duration.ofSeconds(10);
   private static final Duration STEADY_TIME_MIN = Duration.ofSeconds(5);
 
-  /// In a tenant, it has a prefix.
+  /// Matches a client ID that the broker has assigned. In a tenant, the ID has a prefix.
   private static final Pattern ASSIGNED_ID = Pattern.compile("relais-[\\w.]{22}$");
 
-  /// What the cluster's state says about a client ID.
+  /// Looks up client IDs in the cluster's state.
   interface Sessions {
-    /// To any node.
+    /// Whether the client is connected to any node.
     boolean isConnected(String clientId);
 
     boolean isPersistent(String clientId);
   }
 
   private final Sessions sessions;
-  private final Map<String, Long> sentNanos = new LinkedHashMap<>(); // the oldest first
+  // disconnect time by client ID, oldest first
+  private final Map<String, Long> sentNanos = new LinkedHashMap<>();
   private int clientsBefore;
   private long lastSentNanos;
   private long lastUnsteadyNanos; // when the number of clients last differed from its old value
@@ -43,7 +46,8 @@ final class AwaitedClients {
     this.sessions = sessions;
   }
 
-  /// @param clientsOfCluster how many were connected before these were disconnected
+  /// @param clientsOfCluster the number of connected clients in the cluster before these clients
+  ///   were disconnected
   void add(List<String> clientIds, int clientsOfCluster, long nowNanos) {
     if (sentNanos.isEmpty()) {
       clientsBefore = clientsOfCluster;
@@ -53,7 +57,7 @@ final class AwaitedClients {
     clientIds.forEach(clientId -> sentNanos.putIfAbsent(clientId, nowNanos));
   }
 
-  /// @param clientsOfCluster how many are connected now
+  /// @param clientsOfCluster the number of clients that are now connected to the cluster
   void removeReturned(int clientsOfCluster, long nowNanos) {
     if (clientsOfCluster != clientsBefore) {
       lastUnsteadyNanos = nowNanos;
@@ -82,7 +86,8 @@ final class AwaitedClients {
     return sentNanos.values().stream().anyMatch(since -> nowNanos - since >= time.toNanos());
   }
 
-  /// The clients that have been away for the longest time come first.
+  /// Returns the IDs of the awaited clients, starting with the client that has been offline the
+  /// longest.
   List<String> clientIds() {
     return List.copyOf(sentNanos.keySet());
   }

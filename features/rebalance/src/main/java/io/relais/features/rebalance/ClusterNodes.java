@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
-/// Asks the nodes for a [Rebalancing], and answers for this one.
+/// Sends the requests of a [Rebalancing] to the nodes, and handles those requests on this node.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread that may block.
 final class ClusterNodes implements Rebalancing.Cluster {
   record Order(String address, int clients) {}
 
@@ -33,7 +33,8 @@ final class ClusterNodes implements Rebalancing.Cluster {
     this.broker = broker;
     this.listeners = listeners;
     store = broker.administration().store();
-    // Nodes of 1.1.0 do not report whom they have moved. They use other names, and take no part.
+    // Nodes of release 1.1.0 do not report which clients they have moved. They use other request
+    // names, so they do not take part.
     load =
         rpc.define(
             "rebalance count",

@@ -15,9 +15,9 @@ import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a [Rebalancing] on the leader when an operator asks for it.
+/// Runs a [Rebalancing] on the leader when an operator requests it.
 ///
-/// Owner: any thread. Limits: one at a time.
+/// Owner: any thread. Limits: one rebalancing at a time.
 public final class RebalanceFeature implements Feature {
   private static final String PATH = "/api/v1/cluster/rebalance";
   private static final int USUAL_PER_SECOND = 100;

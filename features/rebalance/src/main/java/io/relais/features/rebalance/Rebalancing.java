@@ -17,22 +17,24 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Evens out the clients of the nodes in rounds. Most clients go where their load balancer sends
-/// them, so each round counts again, and there is another only if the last one has helped.
+/// Balances the clients across the nodes in rounds. Most clients reconnect wherever their load
+/// balancer sends them, so each round recounts the clients, and another round follows only if the
+/// previous round has helped.
 ///
-/// It first moves only a few clients, and goes on when they have connected again. It pauses while
-/// any client is late, and stops if one does not return.
+/// It first moves only a few clients as a trial, and continues once they have reconnected. It
+/// pauses while any client is late, and stops if a client does not reconnect.
 ///
-/// Owner: the thread `relais-rebalance`. Any thread may call [#status] and [#stop].
+/// Owner: the `relais-rebalance` thread. [#status] and [#stop] may be called from any thread.
 final class Rebalancing {
   private static final Logger LOG = LoggerFactory.getLogger(Rebalancing.class);
 
   private static final Duration STEP = Duration.ofSeconds(1);
 
-  /// The time in which a client must be back to cause no will.
+  /// The time within which a client must reconnect so that its will is not published.
   private static final Duration LATE_AFTER = Duration.ofSeconds(10);
 
-  /// Some devices wait for ten seconds or more before they connect again.
+  /// The time after which a client counts as lost. Some devices wait ten seconds or more before
+  /// they reconnect.
   private static final Duration LOST_AFTER = Duration.ofSeconds(30);
 
   private static final int TRIAL_CLIENTS = 3;
@@ -42,11 +44,11 @@ final class Rebalancing {
   private static final int GAIN_PERCENT_MIN = 5;
   private static final int ROUNDS_MAX = 50;
 
-  /// @param address for clients; empty: unknown
+  /// @param address the address at which clients reach the node, or empty if it is unknown
   record Load(String node, String address, int clients) {}
 
   interface Cluster extends AwaitedClients.Sessions {
-    /// Of the nodes that take clients.
+    /// Returns the load of each node that accepts clients.
     List<Load> loads() throws IOException;
 
     /// @return the IDs of the clients that were disconnected
@@ -60,10 +62,11 @@ final class Rebalancing {
   private final Deque<Move> moves = new ArrayDeque<>();
   private final AwaitedClients awaited;
   private boolean hasPassedTrial;
-  private List<Load> receivers = List.of(); // as they were before this round
+  // the underloaded nodes, with their loads before this round
+  private List<Load> receivers = List.of();
   private long lackedBefore;
   private int rounds;
-  private int sent; // under the lock, like the three below
+  private int sent; // guarded by the lock, like the next three fields
   private boolean isRunning = true;
   private @Nullable String problem;
   private @Nullable Integer lost;
@@ -74,7 +77,7 @@ final class Rebalancing {
     this.awaited = new AwaitedClients(cluster);
   }
 
-  /// @return the pause before the next step
+  /// @return the delay before the next step
   Duration step(long nowNanos) {
     try {
       if (status().running()) {
@@ -96,14 +99,15 @@ final class Rebalancing {
     }
   }
 
-  /// After the trial and after each round, all clients must return first.
+  /// Whether to wait before moving more clients. After the trial and after each round, all clients
+  /// must reconnect first.
   private boolean mustWait(long nowNanos) {
     return hasPassedTrial && !moves.isEmpty()
         ? awaited.hasAnyAwayFor(LATE_AFTER, nowNanos)
         : !awaited.isEmpty();
   }
 
-  /// @return whether there is another round
+  /// @return whether another round was planned
   private boolean plan(List<Load> loads) throws IOException {
     if (loads.size() < 2) {
       throw new IOException("fewer than two nodes of this version are ready");
@@ -190,7 +194,7 @@ final class Rebalancing {
     }
   }
 
-  /// @param reason null: the nodes are even
+  /// @param reason why the rebalancing stops, or null if the nodes are balanced
   synchronized void stop(@Nullable String reason) {
     if (isRunning) {
       isRunning = false;

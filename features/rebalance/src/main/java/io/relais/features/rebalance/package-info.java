@@ -1,4 +1,4 @@
-/// Moves clients to the nodes of a cluster that have fewer.
+/// Moves clients to the cluster nodes that have fewer clients.
 @NullMarked
 package io.relais.features.rebalance;
 

@@ -27,7 +27,8 @@ class RebalancingTest implements Rebalancing.Cluster {
   private final Rebalancing rebalancing = new Rebalancing(this, 100);
   private int second;
 
-  /// Where a client goes, from its node and the one that it is told.
+  /// Chooses the node to which a moved client reconnects, given its previous node and the node that
+  /// it was referred to.
   private BinaryOperator<String> choice = (_, referredNode) -> referredNode;
 
   private Predicate<String> reconnects = _ -> true;

@@ -13,9 +13,9 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import javax.net.ssl.SSLException;
 
-/// Sends the requests of an [OidcProvider].
+/// Sends the HTTP requests of an [OidcProvider].
 ///
-/// Owner: any thread that may wait. Limits: [#TIMEOUT] and [#ANSWER_BYTES_MAX] for each answer.
+/// Owner: any thread that may block. Limits: [#TIMEOUT] and [#ANSWER_BYTES_MAX] per response.
 final class HttpTransport implements Transport, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final int ANSWER_BYTES_MAX = 1 << 20;
@@ -40,7 +40,8 @@ final class HttpTransport implements Transport, AutoCloseable {
     }
     try {
       URI url = URI.create(request.url());
-      // A POST redeems an authorization code or a refresh token, which may be valid only once.
+      // Send a POST only once: it redeems an authorization code or a refresh token, which may be
+      // single-use.
       HttpResponse<String> response =
           request.form() == null
               ? WebService.fetchJson(client, url, http, TIMEOUT, ANSWER_BYTES_MAX)

@@ -26,18 +26,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Talks to a provider of OpenID Connect: the authorization code flow with PKCE.
+/// A client for an OpenID Connect provider, using the authorization code flow with PKCE.
 ///
-/// The nonce is a hash of the verifier. So no node has to remember a sign-in that has begun, and a
+/// The nonce is a hash of the PKCE verifier. So no node has to remember a pending sign-in, and a
 /// stolen code is useless even if the provider ignores PKCE.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread that may block.
 final class OidcProvider {
   private static final Logger LOG = LoggerFactory.getLogger(OidcProvider.class);
 
-  /// What lets Relais ask about a person again. Either may be missing.
+  /// The tokens with which Relais rechecks a user later. Either token may be missing.
   ///
-  /// @param giveGroups whether the access token has led to the groups, so that their absence counts
+  /// @param giveGroups whether the user's groups were obtained with the access token. If so, a
+  ///   recheck that finds no groups means that the user has none
   record Tokens(@Nullable String access, @Nullable String refresh, boolean giveGroups) {
     static Tokens of(Map<String, Object> response) {
       return new Tokens(
@@ -54,7 +55,8 @@ final class OidcProvider {
     }
   }
 
-  /// @param tokens null: the provider offers no way to ask again
+  /// @param tokens the tokens for rechecks, or null if the provider offers no way to recheck the
+  ///   user
   record Person(Map<String, Object> claims, @Nullable Tokens tokens) {}
 
   private final OidcConfiguration settings;
@@ -91,8 +93,8 @@ final class OidcProvider {
         : defaults;
   }
 
-  /// A provider lists the scopes of all its clients. A request that needs no person shows whether
-  /// this client may have them.
+  /// Whether this client may request the scopes. A provider lists the scopes of all its clients
+  /// together, so this probes with a request that needs no user interaction.
   private synchronized boolean allows(String scopes) throws InterruptedException {
     if (scopeProbes.tryStart()) {
       String url =
@@ -139,7 +141,7 @@ final class OidcProvider {
     return BearerTokens.hash("nonce " + verifier);
   }
 
-  /// Who has got this code.
+  /// Redeems an authorization code, and returns the user to whom it was issued.
   Person signIn(String code, String verifier) throws InterruptedException {
     Map<String, Object> response =
         redeem(
@@ -163,7 +165,8 @@ final class OidcProvider {
             : new Tokens(null, tokens.refresh, !hasGroups(idToken)));
   }
 
-  /// @return null if UserInfo does not take the token even now
+  /// @return null if the user cannot be rechecked with UserInfo, for example because it already
+  ///   rejects the token
   private @Nullable Tokens forUserInfo(String subject, @Nullable String access)
       throws InterruptedException {
     if (access == null || settings.recheck().isZero() || !endpoints.has("userinfo_endpoint")) {
@@ -177,11 +180,12 @@ final class OidcProvider {
     }
   }
 
-  /// The claims that a person has now.
+  /// Returns the current claims of a user.
   ///
-  /// @param onRotated must store them at once, because the old ones no longer work
-  /// @return null if the provider still knows the person, but says nothing about groups
-  /// @throws ProviderEndpoints.Revoked if it does not accept the tokens any more
+  /// @param onRotated receives new tokens and must store them immediately, because the old tokens
+  ///   no longer work
+  /// @return null if the provider still knows the user but returns no information about groups
+  /// @throws ProviderEndpoints.Revoked if the provider no longer accepts the tokens
   @Nullable Map<String, Object> recheck(String subject, Tokens old, Consumer<Tokens> onRotated)
       throws InterruptedException {
     if (old.refresh == null) {
@@ -201,8 +205,8 @@ final class OidcProvider {
     return old.giveGroups || hasGroups(claims) ? claims : null;
   }
 
-  /// Adds what an ID token lacks. Okta has it in UserInfo, and Keycloak has roles only in the
-  /// access token.
+  /// Adds the claims that an ID token lacks. Okta returns them from UserInfo, and Keycloak puts
+  /// roles only in the access token.
   private Map<String, Object> complete(Map<String, Object> idToken, @Nullable String accessToken)
       throws InterruptedException {
     if (accessToken == null) {
@@ -232,7 +236,8 @@ final class OidcProvider {
         && (!settings.groupsClaim().equals("email") || claims.containsKey("email_verified"));
   }
 
-  /// `email_verified` counts only for the address that it comes with.
+  /// Adds the missing claims from `more` to `claims`. `email_verified` applies only to the address
+  /// that came with it.
   private static void add(Map<String, Object> more, Map<String, Object> claims) {
     if (claims.get("email") == null) {
       claims.remove("email_verified");

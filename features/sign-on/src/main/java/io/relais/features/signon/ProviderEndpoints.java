@@ -15,13 +15,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Discovers the endpoints of a provider, and turns its errors into what an operator can do.
+/// Discovers the endpoints of a provider, and translates the provider's errors into advice for the
+/// operator.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread that may block.
 final class ProviderEndpoints {
   private static final Duration DISCOVERY_LIFE = Duration.ofMinutes(1);
 
-  /// The provider does not accept a code or a token.
+  /// Thrown when the provider rejects a code or a token.
   static final class Revoked extends ApiException {
     Revoked(String reason) {
       super(401, "about:blank", "Unauthorized", reason, List.of(), unauthorized(reason).headers());
@@ -72,7 +73,7 @@ final class ProviderEndpoints {
     return fields;
   }
 
-  /// As its tokens have it.
+  /// Returns the issuer exactly as it appears in the provider's tokens.
   String issuer() throws InterruptedException {
     return String.valueOf(metadata().get("issuer"));
   }
@@ -94,7 +95,7 @@ final class ProviderEndpoints {
     return url;
   }
 
-  /// Where this node reaches an endpoint.
+  /// Returns the URL at which this node reaches the named endpoint.
   String url(String name) throws InterruptedException {
     String url = forBrowsers(name);
     if (url.startsWith(issuer + "/")) {
@@ -120,7 +121,7 @@ final class ProviderEndpoints {
     Map<String, Object> fields;
     try {
       fields = JSONObjectUtils.parse(response.body());
-    } catch (ParseException e) { // said below, without its text
+    } catch (ParseException e) { // reported below, without the body
       fields = null;
     }
     if (fields != null
@@ -143,7 +144,7 @@ final class ProviderEndpoints {
     return fields;
   }
 
-  /// @param error a code of RFC 6749, which a stranger may have chosen
+  /// @param error an RFC 6749 error code, which may come from an untrusted caller
   static String explain(String error) {
     return "The provider says %s; %s"
         .formatted(

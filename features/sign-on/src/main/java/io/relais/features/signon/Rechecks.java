@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks the provider about everybody who is signed in. Only the leader does, because a refresh
-/// token may work only once.
+/// Periodically rechecks every signed-in user with the provider. Only the leader does this, because
+/// a refresh token may be single-use.
 ///
-/// Owner: the thread `relais-sign-on`.
+/// Owner: the `relais-sign-on` thread.
 final class Rechecks implements Worker.Task {
   private static final Logger LOG = LoggerFactory.getLogger(Rechecks.class);
 

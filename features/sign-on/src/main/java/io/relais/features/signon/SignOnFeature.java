@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Lets people sign in to the API through the provider of `admin.oidc`.
+/// Lets users sign in to the API through the provider that is configured in `admin.oidc`.
 ///
-/// Owner: any thread. Limits: [#WAITING_MAX] callers who wait for the provider.
+/// Owner: any thread. Limits: [#WAITING_MAX] callers waiting for the provider.
 public final class SignOnFeature implements Feature, SessionProvider {
   private static final Logger LOG = LoggerFactory.getLogger(SignOnFeature.class);
   private static final int WAITING_MAX = 64;
@@ -68,10 +68,10 @@ public final class SignOnFeature implements Feature, SessionProvider {
   private final @Nullable Configured configured;
   private final FairBudget waiting = new FairBudget(WAITING_MAX);
   private final Interval warnings;
-  private final Set<String> logged = new HashSet<>(); // in this minute
+  private final Set<String> logged = new HashSet<>(); // failures logged in the current minute
 
   private SignOnFeature(FeatureContext context) throws IOException {
-    // A copy would use up the refresh tokens of the real node.
+    // An isolated copy of a node would use up the refresh tokens of the real node.
     OidcConfiguration settings =
         context.isIsolated() ? null : context.configuration().admin().oidc();
     Clock clock = context.clock();
@@ -148,7 +148,8 @@ public final class SignOnFeature implements Feature, SessionProvider {
     }
   }
 
-  /// Strangers can cause failures, so the same one is logged only once a minute.
+  /// Logs each distinct failure at most once per minute, because unauthenticated callers can cause
+  /// failures.
   private synchronized void logSometimes(ApiException failure) {
     String reason = String.valueOf(failure.problem().detail());
     if (warnings.tryStart()) {

@@ -28,32 +28,32 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The sessions of people whom a provider of OpenID Connect knows. They have no account, and their
-/// role follows from their groups and the configuration of this node.
+/// The sessions of users who have signed in through an OpenID Connect provider. These users have no
+/// account. Their role is derived from their groups and this node's configuration.
 ///
-/// Owner: any thread. The sessions are in the state. Limits: [BearerTokens#SESSIONS_MAX] for each
-/// person.
+/// Owner: any thread. The sessions are stored in the state. Limits: [BearerTokens#SESSIONS_MAX] per
+/// user.
 final class SignOnSessions {
-  /// The start of its tokens and their IDs. No other token has a dot.
+  /// The prefix of single sign-on tokens and of their IDs. No other kind of token contains a dot.
   static final String PREFIX = "sso.";
 
   private static final Logger LOG = LoggerFactory.getLogger(SignOnSessions.class);
 
-  /// How long a session works while the provider cannot be asked.
+  /// How long a session stays valid while it cannot be rechecked with the provider.
   static final Duration OUTAGE_MAX = Duration.ofMinutes(15);
 
   private static final int NAME_CHARS_MAX = 255;
   private static final int GROUPS_SHOWN_MAX = 20;
 
   /// @param client the issuer and the client ID
-  /// @param groups only those that had a role
+  /// @param groups only the user's groups that had a role at sign-in
   record Stored(
       String client, String subject, String name, List<String> groups, Instant expiresAt) {}
 
-  /// What the provider has last said about the person of a session. Nodes of 1.0.0 could not read
-  /// it in [Stored].
+  /// The provider's latest information about the user of a session. It is separate from [Stored],
+  /// because nodes of release 1.0.0 could not read it there.
   ///
-  /// @param checkedMillis in the time of the log
+  /// @param checkedMillis the time of the last check, in log time
   record Grant(OidcProvider.Tokens tokens, List<String> groups, long checkedMillis) {
     Grant with(OidcProvider.Tokens next) {
       return new Grant(next, groups, checkedMillis);
@@ -158,14 +158,14 @@ final class SignOnSessions {
     Collection<?> groups =
         switch (JwtSource.claim(claims, settings.groupsClaim())) {
           case List<?> list -> list;
-          case Map<?, ?> byName -> byName.keySet(); // as Zitadel sends roles
+          case Map<?, ?> byName -> byName.keySet(); // Zitadel sends roles in this form
           case String group -> List.of(group);
           case null, default -> List.of();
         };
     return groups.stream().filter(Objects::nonNull).map(Object::toString).toList();
   }
 
-  /// Removes expired sessions, and the oldest ones of this person if there are too many.
+  /// Removes expired sessions, and also this user's oldest sessions if the user has too many.
   private void makeRoom(String subject, Instant now) {
     var all = sessions.all().entrySet();
     sessions.dropAll(
@@ -189,7 +189,9 @@ final class SignOnSessions {
     return PREFIX + BearerTokens.hash(token);
   }
 
-  /// The name cannot be taken for an account, because people may choose it at the provider.
+  /// Returns the caller for a token, or null if it has no valid session. The name gets a suffix so
+  /// that it cannot be mistaken for an account, because users may choose their own name at the
+  /// provider.
   @Nullable Caller caller(String token) {
     String id = idOf(token);
     Stored session = sessions.get(id);
@@ -210,7 +212,7 @@ final class SignOnSessions {
     return !clock.instant().isBefore(session.expiresAt);
   }
 
-  /// Whether it is of the provider and the client of this node.
+  /// Whether the session belongs to the issuer and the client ID that this node is configured with.
   boolean isOwn(Stored session) {
     return session.client.equals(clientOf(settings));
   }

@@ -24,17 +24,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Checks the tokens of a provider. It fetches the keys each time, because that is rare and keys
-/// change.
+/// Verifies the tokens of a provider. It fetches the signing keys every time, because verification
+/// is rare and keys can be rotated.
 record SignedTokens(String clientId, ProviderEndpoints endpoints, Clock clock) {
   private static final Logger LOG = LoggerFactory.getLogger(SignedTokens.class);
 
-  /// @param nonce null: the token comes from a refresh
+  /// @param nonce the expected nonce, or null if the token comes from a refresh
   Map<String, Object> idToken(String token, @Nullable String nonce) throws InterruptedException {
     var expected = new JWTClaimsSet.Builder();
     try {
       return verify(token, clientId, nonce == null ? expected : expected.claim("nonce", nonce));
-    } catch (ParseException unused) { // its message may quote the token
+    } catch (ParseException unused) { // the exception's message may contain the token
       throw ApiException.unauthorized(
           "The provider sent no signed ID token, or no keys to verify it; configure the provider to sign"
               + " with RS256, without encryption");
@@ -46,7 +46,8 @@ record SignedTokens(String clientId, ProviderEndpoints endpoints, Clock clock) {
     }
   }
 
-  /// @return empty unless the provider has signed it for this client and this person
+  /// @return the claims, or an empty map unless the provider has signed the token for this client
+  ///   and this user
   Map<String, Object> accessToken(String token, String subject) throws InterruptedException {
     try {
       return verify(

@@ -108,7 +108,10 @@ class OidcProviderTest {
     return signIn(changes, claims -> signed(key, claims));
   }
 
-  /// @param changes to the claims of a valid token
+  /// Signs in with an ID token that `signing` creates.
+  ///
+  /// @param changes the claims to override in an otherwise valid token, as JSON with single quotes.
+  ///   A null value removes the claim
   private Map<String, Object> signIn(String changes, Signing signing) throws Exception {
     SingleSignOnStart start = provider.start(false);
     long now = clock.instant().getEpochSecond();

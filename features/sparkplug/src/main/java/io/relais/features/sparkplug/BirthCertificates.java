@@ -8,9 +8,9 @@ import io.relais.storage.Command;
 import io.relais.storage.Message;
 import org.jspecify.annotations.Nullable;
 
-/// Publishes each birth again below `$sparkplug`, and stores the names of its metrics, which later
-/// messages replace with numbers. The copy of a tenant's birth stays in that tenant, and the names
-/// are stored under the topic with its mount point.
+/// Republishes each Sparkplug birth message under `$sparkplug`, and stores the names of its
+/// metrics, which later messages replace with numeric aliases. The copy of a tenant's birth message
+/// stays in that tenant, and the names are stored under the topic that includes the mount point.
 public final class BirthCertificates implements MessageCopier {
   @Override
   public boolean wants(String topic) {
@@ -23,9 +23,10 @@ public final class BirthCertificates implements MessageCopier {
     if (topic.name().startsWith(Sparkplug.NAMESPACE)) {
       certificate = topic.mounted(Sparkplug.CERTIFICATES + topic.name());
     } else if (birth.topic().startsWith(Sparkplug.NAMESPACE)) {
-      certificate = Sparkplug.CERTIFICATES + birth.topic(); // the mount point is in the namespace
+      // the mount point is inside the Sparkplug namespace
+      certificate = Sparkplug.CERTIFICATES + birth.topic();
     } else {
-      return null; // its prefix is not a mount point
+      return null; // the prefix before the namespace is not a mount point
     }
     return Message.of(certificate, birth.payload(), birth.qos(), mayRetain);
   }

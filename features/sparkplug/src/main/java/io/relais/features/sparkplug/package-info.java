@@ -1,4 +1,4 @@
-/// What the broker does for Sparkplug.
+/// The broker's support for Sparkplug.
 @NullMarked
 package io.relais.features.sparkplug;
 

@@ -50,7 +50,7 @@ class BirthCertificatesTest {
 
   @Test
   void the_names_of_the_metrics_are_stored() {
-    // The metric "rpm" with the alias 7 and the type Int32.
+    // A birth payload that declares the metric "rpm" with alias 7 and type Int32.
     assertThat(stored("12090a0372706d10072003").metrics()).isNotEmpty();
   }
 

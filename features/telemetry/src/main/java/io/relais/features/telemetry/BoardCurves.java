@@ -25,11 +25,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Queries and caches the charts and sparklines of boards. Boards take turns query by query, and
-/// tablets that show the same board share a result.
+/// Queries and caches the charts and sparklines of boards. Boards take turns after each query, and
+/// clients that show the same board share one result.
 ///
-/// Owner: any thread that may wait. Limits: about [#POINTS] in a curve. The device cards of a board
-/// have sparklines only if there are at most [#SPARKLINE_CARDS_MAX].
+/// Owner: any thread that may block. Limits: about [#POINTS] points per curve. The device cards of
+/// a board have sparklines only if there are at most [#SPARKLINE_CARDS_MAX] cards.
 final class BoardCurves {
   private static final int POINTS = 150;
   private static final int SPARKLINE_CARDS_MAX = 60;
@@ -38,7 +38,7 @@ final class BoardCurves {
   /// A board counts as open for this long after it was read.
   private static final long OPEN_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-  /// @param problem why the history has no answer
+  /// @param problem why the history query failed, or null if it succeeded
   record OfTile(
       List<Curves> curves, @Nullable List<List<Object>> sparkline, @Nullable String problem) {
     static final OfTile NONE = new OfTile(List.of(), null, null);
@@ -64,7 +64,7 @@ final class BoardCurves {
     this.clock = clock;
   }
 
-  /// @param current the current values of the board's tiles, which decide the kind of each curve
+  /// @param current the current values of the board's tiles, which determine the kind of each curve
   List<OfTile> of(Board board, List<BoardValues.Tile> current) {
     long startNanos = clock.nanos();
     recent
@@ -84,7 +84,7 @@ final class BoardCurves {
   }
 
   private Recent query(Board board, List<BoardValues.Tile> current, long startNanos) {
-    // A board that stays open must not cause further syncs. Only its first reading forces one.
+    // A board that stays open must not cause extra syncs, so only its first read forces a sync.
     lastReadNanos.values().removeIf(nanos -> startNanos - nanos > OPEN_NANOS);
     flush.accept(BoardReader.measurementsOf(board), lastReadNanos.put(board, startNanos) == null);
     sparklines.values().removeIf(sparkline -> sparkline.untilMillis < clock.millis());
@@ -102,13 +102,13 @@ final class BoardCurves {
               ? OfTile.NONE
               : query(tile, values, hasSparkline));
     }
-    // A board that is slow to read is read less often.
+    // The longer a board takes to query, the longer its result is cached.
     return new Recent(
         tiles,
         startNanos + Math.max(TimeUnit.SECONDS.toNanos(1), 4 * (clock.nanos() - startNanos)));
   }
 
-  /// The devices whose card gets one sparkline.
+  /// Returns the devices that have a card with a sparkline. Each card gets only one sparkline.
   private static Set<String> cardDevices(Board board) {
     Set<String> devices = new HashSet<>();
     for (Board.Tile tile : board.tiles()) {
@@ -127,7 +127,7 @@ final class BoardCurves {
         && latest.getFirst().values().getFirst().value().isNumber();
   }
 
-  /// False for the level of a slider.
+  /// Whether the value is a measurement, as opposed to the level of a slider.
   private static boolean isMeasured(BoardValues.Tile values) {
     return values.live() == null
         || !values.live().deviceClass().matches("brightness|position|speed");
@@ -153,7 +153,7 @@ final class BoardCurves {
     }
   }
 
-  /// One for each curve of a tile.
+  /// Returns the aggregate for each curve of a tile.
   private static List<String> aggregates(Board.Tile tile, List<LatestValues> latest) {
     if (tile.kind() == Board.Kind.VALUE) {
       return List.of();
@@ -169,8 +169,8 @@ final class BoardCurves {
     return hasBand ? List.of(aggregate, "min", "max") : List.of(aggregate);
   }
 
-  /// The last day, or less if the history is younger. It is cached for a hundredth of its length,
-  /// between 15 seconds and 5 minutes.
+  /// Returns a sparkline of the last day, or of a shorter time if the history started recently. It
+  /// is cached for a hundredth of its time span, between 15 seconds and 5 minutes.
   private List<List<Object>> sparkline(Board.Tile tile, LatestValues.Reading latest, long now) {
     var key =
         new StoredField(
@@ -185,13 +185,15 @@ final class BoardCurves {
     if (seconds < DAY_SECONDS) {
       points = points(tile, "mean", seconds, now);
     }
-    // The mean of a state that is stored as 0 and 1 is a value that the device never had.
+    // For a state that is stored as 0 and 1, use the last value, because the mean is a value that
+    // the device never had.
     if (isZeroOrOne(latest.value().doubleValue())
         && points.stream().allMatch(point -> number(point) >= 0 && number(point) <= 1)) {
       List<List<Object>> states = points(tile, "last", seconds, now);
       points = states.stream().allMatch(point -> isZeroOrOne(number(point))) ? states : points;
     }
-    // An empty sparkline fills as soon as the history has written the first values.
+    // Cache an empty sparkline only briefly, so that it appears soon after the history has written
+    // the first values.
     long cacheMillis = points.isEmpty() ? 15_000 : Math.clamp(10 * seconds, 15_000, 300_000);
     sparklines.put(key, new Sparkline(points, now + cacheMillis));
     return points;
@@ -209,7 +211,8 @@ final class BoardCurves {
     return point.getLast() instanceof Number number ? number.doubleValue() : Double.NaN;
   }
 
-  /// Leaves out the value before the range, with which a curve of the aggregate `last` begins.
+  /// Returns the points in the range. Omits the value from before the range that starts a curve
+  /// with the `last` aggregate.
   private List<List<Object>> points(Board.Tile tile, String aggregate, long seconds, long now) {
     Curves curves = curves(tile, aggregate, seconds, now);
     long firstMillis = now - 1_000 * seconds - curves.stepMillis();

@@ -37,9 +37,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// API calls for boards and their read-only links.
+/// The REST endpoints for boards and their read-only links.
 ///
-/// Limits: [#BOARDS_MAX], each with [#TILES_MAX].
+/// Limits: [#BOARDS_MAX] boards, each with [#TILES_MAX] tiles.
 final class BoardEndpoints {
   static final int BOARDS_MAX = 50;
   private static final int TILES_MAX = 1_000;

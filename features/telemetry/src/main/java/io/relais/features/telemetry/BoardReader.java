@@ -18,10 +18,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Fills boards. Values, statuses and alarms come from memory and are never cached; only the
-/// [BoardCurves] query the history.
+/// Reads the data that a board shows. Values, statuses and alarms come from memory and are never
+/// cached. Only [BoardCurves] queries the history.
 ///
-/// Owner: any thread that may wait. Limits: [#SERIES_MAX] in a tile.
+/// Owner: any thread that may block. Limits: [#SERIES_MAX] series per tile.
 final class BoardReader {
   private static final int SERIES_MAX = 10;
 

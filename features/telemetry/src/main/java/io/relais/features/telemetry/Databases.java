@@ -11,24 +11,25 @@ import java.util.List;
 ///
 /// Owner: any thread that may block.
 public interface Databases {
-  /// In alphabetical order.
+  /// Returns the names of the databases in alphabetical order.
   List<String> names();
 
-  /// Unlike [#names], this includes a database that another node of the cluster has just created.
+  /// Whether the database exists. Unlike [#names], this also finds a database that another node of
+  /// the cluster has just created.
   boolean exists(String name);
 
   /// How long a database keeps points.
   Duration retention(String name);
 
-  /// Adds a database, unless it exists. It never changes a rule.
+  /// Creates a database unless it already exists. Never changes an existing rule.
   ///
-  /// @throws QueryException if the name is invalid or in use
+  /// @throws QueryException if the name is invalid or already in use
   void create(Call call, String name, Duration retention) throws InterruptedException;
 
-  /// Returns when the accepted lines are stored durably.
+  /// Writes lines of line protocol, and returns when the accepted lines are stored durably.
   ///
   /// @param unitNanos the precision of the timestamps
-  /// @throws IOException if the database cannot take points now. The request can be repeated
+  /// @throws IOException if the database cannot accept points now. The request can be retried
   WriteResult write(String name, InputStream lines, long unitNanos)
       throws IOException, InterruptedException;
 

@@ -15,14 +15,14 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// The section `boards`.
+/// Exports and applies the `boards` section of a declaration.
 record DeclaredBoards(
     DocumentCollection<Board> boards,
     DocumentCollection<String> linkHashes,
     DocumentCollection<String> choices,
     BiConsumer<String, Board> check)
     implements Declarable {
-  /// @param start null: the dashboard decides
+  /// @param start whether this is the start board, or null to leave that choice to the dashboard
   record Entry(List<Board.Tile> tiles, @Nullable Boolean start) {}
 
   @Override

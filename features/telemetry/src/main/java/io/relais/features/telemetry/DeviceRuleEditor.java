@@ -7,21 +7,23 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Changes existing data rules on behalf of discovered devices. The caller checks the permissions,
-/// and leaves declared rules alone.
+/// Changes existing data rules on behalf of discovered devices. The caller must check permissions,
+/// and must not change declared rules.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread that may block.
 public interface DeviceRuleEditor {
-  /// The names of the sinks that the rule of a device can send to.
+  /// Returns the names of the sinks that a device's rule can send to.
   Set<String> sinks();
 
   /// Whether a rule comes from the configuration file, the environment or `relais ctl apply`.
   boolean isDeclared(String rule);
 
-  /// @param call null: no request has asked for this, so the configuration must not change
+  /// @param call the API request, or null if the change is automatic, in which case the
+  ///   configuration must not change
   void setDestinations(@Nullable Call call, Map<Rule, List<String>> destinations);
 
-  /// The tags that sinks get with each point, by rule. The history and alarms do not get them.
+  /// Returns the extra tags that sinks receive with each point, by rule. The history and alarms do
+  /// not receive these tags.
   Map<String, Map<String, String>> sinkTags();
 
   /// Replaces the [#sinkTags] of these rules.
@@ -29,6 +31,6 @@ public interface DeviceRuleEditor {
 
   void deleteAlarms(Call call, Rule rule, Set<String> alarms);
 
-  /// The history of the rule stays until it expires.
+  /// Deletes a rule. The rule's history is kept until it expires.
   void delete(Call call, String rule);
 }

@@ -16,10 +16,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// The rules that keep the history of one device each. They are documents, because every revision
-/// of the configuration is a whole copy. A configured rule of the same name comes first.
+/// Stores the rules that each record the history of one device. They are stored as documents
+/// instead of in the configuration, because every configuration revision is a full copy. A
+/// configured rule with the same name takes precedence.
 ///
-/// Owner: any thread that may wait. Limits: [#RULES_MAX].
+/// Owner: any thread that may block. Limits: [#RULES_MAX].
 final class DeviceRuleStore {
   static final String COLLECTION = "device-rules";
   static final String SINK_TAGS = "device-rule-tags";
@@ -33,7 +34,8 @@ final class DeviceRuleStore {
 
   private final DocumentStore store;
   private final DocumentCollection<JsonNode> documents;
-  private final DocumentCollection<SinkTags> sinkTags; // by rule, also one in the configuration
+  // by rule, including rules in the configuration
+  private final DocumentCollection<SinkTags> sinkTags;
   private Map<String, Parsed> parsed = Map.of();
   private Map<String, ParsedTags> parsedTags = Map.of();
 
@@ -43,7 +45,8 @@ final class DeviceRuleStore {
     sinkTags = new DocumentCollection<>(store, SINK_TAGS, SinkTags.class);
   }
 
-  /// A rule that this store does not take belongs in the configuration, which validates it.
+  /// Whether this store accepts the rule. Any other rule belongs in the configuration, which
+  /// validates it.
   ///
   /// @param sinks see [DeviceSinks#usable]
   boolean takes(Rule rule, Set<String> sinks) {
@@ -57,14 +60,15 @@ final class DeviceRuleStore {
     return documents.get(name);
   }
 
-  /// The name of a rule that differs from this one only in case, and so has the same measurement.
+  /// Returns the name of a stored rule that differs from `name` only in case, and therefore has the
+  /// same measurement.
   Optional<String> namesake(String name) {
     return documents.ids().stream()
         .filter(id -> id.equalsIgnoreCase(name) && !id.equals(name))
         .findAny();
   }
 
-  /// @param setting as an entry of `telemetry.rules`
+  /// @param setting the rule, in the format of an entry of `telemetry.rules`
   void put(String name, JsonNode setting) {
     if (!documents.ids().contains(name) && documents.size() >= RULES_MAX) {
       throw ApiException.conflict(
@@ -82,7 +86,8 @@ final class DeviceRuleStore {
     documents.drop(name);
   }
 
-  /// Does nothing during a rolling upgrade, because an older leader would send untagged rows.
+  /// Stores the sink tags of the given rules. Does nothing during a rolling upgrade, because an
+  /// older leader would send untagged rows.
   void putSinkTags(Map<String, Map<String, String>> byRule) {
     if (store.hasFormat(ClusterFormats.FIFTH)) {
       Map<String, SinkTags> changed = new HashMap<>();
@@ -95,7 +100,7 @@ final class DeviceRuleStore {
     sinkTags.dropAll(rules.stream().filter(sinkTags.ids()::contains).toList());
   }
 
-  /// By rule. Parses only the documents that have changed.
+  /// Returns the sink tags by rule. Parses only the documents that have changed.
   synchronized Map<String, Map<String, String>> sinkTags() {
     Map<String, ParsedTags> next = new HashMap<>();
     Map<String, Map<String, String>> byRule = new HashMap<>();
@@ -114,7 +119,7 @@ final class DeviceRuleStore {
     return byRule;
   }
 
-  /// Reads only those that have changed.
+  /// Returns all rules. Parses only the documents that have changed.
   synchronized List<Rule> all() {
     Map<String, Parsed> next = new LinkedHashMap<>();
     store

@@ -15,11 +15,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the sinks of the rules in the [DeviceRuleStore], which the configuration cannot see.
+/// Validates the sinks of the rules in the [DeviceRuleStore], because the validation of the
+/// configuration cannot see those rules.
 final class DeviceSinks {
   private DeviceSinks() {}
 
-  /// A sink that uses named topic levels is left out, because the filter of a device has none.
+  /// Returns the names of the sinks that device rules can use. Sinks that use named topic levels
+  /// are excluded, because a device's filter has no named levels.
   static Set<String> usable(TelemetryConfiguration configuration) {
     Set<String> names = new TreeSet<>(configuration.sinks().keySet());
     names.removeIf(name -> !isUsable(configuration.sinks().get(name)));
@@ -30,7 +32,8 @@ final class DeviceSinks {
     return sink != null && sink.settings().levels().isEmpty();
   }
 
-  /// Refuses a configuration that takes a sink away from the rules of devices.
+  /// Rejects a configuration that removes a sink that device rules use, or makes it unusable for
+  /// them.
   static void requireKept(
       TelemetrySettings current, List<Rule> deviceRules, TelemetryConfiguration next)
       throws IOException {

@@ -23,15 +23,16 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Renames, moves and removes the tiles of a device on all boards that are not declared in a file.
 ///
-/// Owner: any thread that may wait. A board is replaced only if nobody has changed it meanwhile.
+/// Owner: any thread that may block. A board is replaced only if it has not changed since it was
+/// read.
 public final class DeviceTiles {
   private static final String BOARDS = "boards";
   private static final int ATTEMPTS_MAX = 5;
 
-  /// Separates the name of a device from the name of its value in a title.
+  /// Separates the device name from the value name in a tile's title.
   private static final String SEPARATOR = " · ";
 
-  /// @param room empty: none
+  /// @param room the room, or empty if there is none
   public record Label(String name, String room) {}
 
   private final DocumentStore store;
@@ -40,7 +41,7 @@ public final class DeviceTiles {
     this.store = store;
   }
 
-  /// By name.
+  /// Returns all boards by name.
   public Map<String, Board> boards() {
     return new DocumentCollection<>(store, BOARDS, Board.class).all();
   }
@@ -49,12 +50,14 @@ public final class DeviceTiles {
     return Declarations.isDeclared(store, BOARDS, board);
   }
 
-  /// The name of the device, if the tile has a generated title. Empty if it has no title.
+  /// Returns the part of the title before the separator, which is the device name if the title was
+  /// generated. The result is empty if the tile has no title.
   public static String deviceNameIn(Board.Tile tile) {
     return tile.title().split(SEPARATOR, 2)[0];
   }
 
-  /// A tile keeps a title or a room that differs from the previous one of its device.
+  /// Updates the device name and the room on a device's tiles. A tile keeps its title or room if
+  /// that differs from the device's previous name or room.
   public void relabel(Predicate<Board.Tile> isOfDevice, Label before, Label after) {
     editBoards(
         tiles -> {

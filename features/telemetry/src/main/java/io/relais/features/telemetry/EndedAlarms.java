@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the series of removed devices, so that their alarms stay ended after a restart and on a
-/// new leader.
+/// Stores the series of removed devices, so that their alarms stay cleared after a restart or a
+/// change of leader.
 ///
-/// Owner: any thread that may wait. Limits: the last [#DEVICES_MAX] removed devices.
+/// Owner: any thread that may block. Limits: the last [#DEVICES_MAX] removed devices.
 public final class EndedAlarms {
   private static final String COLLECTION = "ended-alarms";
   private static final int DEVICES_MAX = 5_000;
@@ -29,7 +29,7 @@ public final class EndedAlarms {
     endings = new DocumentCollection<>(store, COLLECTION, Ending.class);
   }
 
-  /// By device ID.
+  /// Returns all endings by device ID.
   public Map<String, Ending> all() {
     return endings.all();
   }
@@ -38,7 +38,7 @@ public final class EndedAlarms {
     return endings.get(deviceId);
   }
 
-  /// Builds the index again only if a document has changed.
+  /// Returns the index of ended series. It is rebuilt only if a document has changed.
   synchronized EndedSeries index() {
     if (!indexedTexts.equals(store.texts(COLLECTION))) {
       indexedTexts = new HashMap<>(store.texts(COLLECTION));
@@ -47,7 +47,7 @@ public final class EndedAlarms {
     return index;
   }
 
-  /// @param byDevice by device ID
+  /// @param byDevice the endings by device ID
   public void end(Map<String, Ending> byDevice) {
     endings.putAll(byDevice);
     if (endings.size() > DEVICES_MAX) {
@@ -60,12 +60,13 @@ public final class EndedAlarms {
     }
   }
 
-  /// The alarms of these devices apply again.
+  /// Re-enables the alarms of these devices.
   public void resume(List<String> deviceIds) {
     endings.dropAll(deviceIds);
   }
 
-  /// A new rule must not inherit the ended series of a deleted rule with the same name.
+  /// Removes a rule's ended series, so that a new rule does not inherit them from a deleted rule
+  /// with the same name.
   void forgetRule(String rule) {
     all()
         .forEach(

@@ -101,7 +101,8 @@ record HistoryDeletionEndpoints(Telemetry telemetry, Store store, AuditLog audit
     return call.query("node") == null && telemetry.deletesOnAllNodes(call.path("name"));
   }
 
-  /// It is no error if there is nothing to delete, so the request can be repeated.
+  /// Deletes the matching series. Having nothing to delete is not an error, so the request can be
+  /// retried.
   private long deleteSeries(Call call) throws IOException, InterruptedException {
     String name = call.path("name");
     TagFilter tags = HistoryEndpoints.tags(call.repeated("tag"));

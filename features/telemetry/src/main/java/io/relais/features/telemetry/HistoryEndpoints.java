@@ -47,8 +47,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/// API calls that read the telemetry history. Each node has all of it, so the node that is asked
-/// answers.
+/// The REST endpoints that read the telemetry history. Every node has the complete history, so the
+/// node that receives a request serves it.
 final class HistoryEndpoints {
   static final String TAG_IS =
       "Only series with this tag, like `site:lyon`. Repeat it for other tags, or for more values of the"
@@ -182,9 +182,9 @@ final class HistoryEndpoints {
     }
   }
 
-  /// Lets the history write the messages that are waiting for its next commit.
+  /// Makes the history write the messages that are waiting for its next commit.
   ///
-  /// @param measurement empty: all
+  /// @param measurement the measurement to flush, or empty for all measurements
   private void flush(String measurement) {
     telemetry.flushHistory(
         name -> measurement.isEmpty() || name.equalsIgnoreCase(measurement), true);
@@ -262,7 +262,8 @@ final class HistoryEndpoints {
         series.latest().stream().map(value -> value.column().name()).toList());
   }
 
-  /// Reads the unwritten points first, so that none is missed while the history writes it.
+  /// Returns the latest values of the measurements. It reads the unwritten points first, so that no
+  /// point is missed while the history is writing it.
   LatestReadings latestReadings(Set<String> measurements) {
     return ask(
         queries ->
@@ -347,7 +348,7 @@ final class HistoryEndpoints {
     return new Query(measurement, field, tags(call), from, below, aggregate, step, zone, previous);
   }
 
-  /// @return 0 if it is no step
+  /// @return 0 if the string is not a valid step
   private static long stepMillis(String written) {
     Matcher calendar = CALENDAR_STEP.matcher(written);
     if (calendar.matches()) {
@@ -358,7 +359,8 @@ final class HistoryEndpoints {
     return Objects.requireNonNullElse(Times.duration(written), Duration.ZERO).toMillis();
   }
 
-  /// A date alone means its midnight in the zone.
+  /// Converts a time parameter to epoch milliseconds. A date without a time means midnight in
+  /// `zone`.
   static long millis(@Nullable String written, @Nullable ZoneId zone, Instant inUtc) {
     return zone != null && written != null && written.matches("\\d+-\\d+-\\d+")
         ? Math.max(
@@ -374,7 +376,8 @@ final class HistoryEndpoints {
 
   Curves curves(Query query) {
     Instant upTo =
-        telemetry.upTo(query.measurement()); // first, so that the answer has at least this
+        // read before the query, so that the response is complete up to this time
+        telemetry.upTo(query.measurement());
     var found = ask(queries -> queries.curves(query));
     return new Curves(
         found.series().stream()

@@ -18,23 +18,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/// The newest values in memory: those of the history, and those that it has not written yet.
+/// The latest values that are available in memory: the values in the history, and the values that
+/// it has not written yet.
 ///
 /// Owner: one API request.
 final class LatestReadings {
-  /// The history keeps the same length of a series' newest string.
+  /// The history truncates the latest string of a series to the same length.
   private static final int TEXT_CHARS_MAX = 100;
 
   private final Map<String, Measurement> stored = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
   private final Map<String, List<Point>> unwritten = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
-  /// @param unwritten by measurement
+  /// @param unwritten the points that the history has not written yet, by measurement
   LatestReadings(Map<String, List<Point>> unwritten, List<Measurement> stored) {
     this.unwritten.putAll(unwritten);
     stored.forEach(measurement -> this.stored.put(measurement.name(), measurement));
   }
 
-  /// The newest value of one field in up to `limit` series.
+  /// Returns the latest value of one field for up to `limit` series.
   List<LatestValues> of(String measurement, String field, TagFilter tags, int limit) {
     SortedMap<String, LatestValues.Reading> bySeries = new TreeMap<>();
     Measurement known = stored.get(measurement);
@@ -67,7 +68,8 @@ final class LatestReadings {
         .toList();
   }
 
-  /// A filter that gives every tag one value needs no scan of the measurement's series.
+  /// Returns the series that match the filter. If the filter specifies exactly one value for every
+  /// tag, the series is looked up without a scan.
   private static Stream<Series> matching(Measurement measurement, TagFilter filter) {
     Set<String> tagNames =
         measurement.columns(Column.Kind.TAG).stream().map(Column::name).collect(Collectors.toSet());

@@ -19,9 +19,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Decodes binary payloads for one subscriber of the API, with the formats of the data rules.
+/// Decodes binary payloads for one API subscriber, using the payload formats of the data rules.
 ///
-/// Owner: the thread of its stream. Limits: [#PAYLOAD_BYTES_MAX].
+/// Owner: the thread that serves the subscriber's stream. Limits: [#PAYLOAD_BYTES_MAX].
 final class PayloadViewer implements MessageInspector.Viewer {
   private static final int PAYLOAD_BYTES_MAX = 64 << 10;
 
@@ -46,7 +46,7 @@ final class PayloadViewer implements MessageInspector.Viewer {
       Decoded decoded = decoder(message.topic()).reveal(Arrival.now(message, births::current));
       return decoded == null ? null : new View(Trees.json(decoded.tree()), decoded.format().word());
     } catch (Unreadable e) {
-      return null; // the failures of its rule say why
+      return null; // the reason appears in the rule's list of failures
     }
   }
 

@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// API calls that propose, try, set and delete telemetry rules. Rules are part of the
-/// configuration, so each change is a revision, unless they are in the [DeviceRuleStore].
+/// The REST endpoints that propose, preview, set and delete data rules. Rules are part of the
+/// configuration, so each change creates a revision, except for rules in the [DeviceRuleStore].
 public final class RuleChangeEndpoints implements DeviceRuleEditor {
   private static final String RULES = "telemetry.rules.";
   private static final int SAMPLES_MAX = 100;
@@ -65,7 +65,7 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
   private final DocumentStore documents;
   private final Runnable refresh;
 
-  /// @param refresh puts the rules of devices into effect
+  /// @param refresh applies the current device rules
   RuleChangeEndpoints(
       Administration broker,
       RunningConfiguration running,
@@ -119,7 +119,8 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
         .does(call -> delete(call, call.path("name")));
   }
 
-  /// One at a time, because an expression may take much memory.
+  /// Previews a rule. Only one preview runs at a time, because an expression may use a lot of
+  /// memory.
   private synchronized List<RulePreview> preview(Call call) {
     RuleSamples samples = call.body(RuleSamples.class);
     new FieldCheck()
@@ -165,7 +166,7 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
     call.repeated("yes").forEach(id -> answers.put(id, true));
     call.repeated("no").forEach(id -> answers.put(id, false));
     var questions = new Questions(answers);
-    // A filter cannot begin with $, in a tenant or not.
+    // A filter cannot begin with $, whether or not it is in a tenant.
     String mountPoint =
         topic.startsWith("$") ? "" : access.tenancy().splitTopic(topic).mountPoint();
     try {
@@ -192,10 +193,10 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
     put(call, name, RuleDefinitions.setting(definition));
   }
 
-  /// Creates or replaces a rule, for a caller who may do that.
+  /// Creates or replaces a rule. The caller must already be authorized.
   void put(Call call, String name, JsonNode setting) {
     if (telemetry.settings().rules().stream().noneMatch(rule -> rule.name().equals(name))) {
-      deviceRules.dropSinkTags(List.of(name)); // of a deleted rule with this name
+      deviceRules.dropSinkTags(List.of(name)); // left over from a deleted rule with this name
       new EndedAlarms(documents).forgetRule(name);
     }
     put(call, name, setting, isOfDevice(name));
@@ -205,11 +206,12 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
     return telemetry.settings().deviceRules().contains(name);
   }
 
-  /// Creates or replaces the rule of one device. One that is in the configuration stays there.
+  /// Creates or replaces the rule of one device. A rule that is in the configuration stays there.
   ///
-  /// @param call null: nobody has asked for this one, so the configuration must not change
-  /// @param sinks where a new rule sends its points besides the history
-  /// @param sinkTags the tags that sinks get with the points of a new rule
+  /// @param call the API request, or null if the change is automatic, in which case the
+  ///   configuration must not change
+  /// @param sinks the sinks to which a new rule sends its points, in addition to the history
+  /// @param sinkTags the tags that sinks receive with the points of a new rule
   public void putForDevice(
       @Nullable Call call,
       String name,
@@ -234,7 +236,7 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
     put(call, name, setting, before == null || isOfDevice(name));
   }
 
-  /// Their history stays until it expires.
+  /// Deletes the named device rules. Their history is kept until it expires.
   public void dropOfDevices(List<String> names) {
     names.forEach(deviceRules::drop);
     deviceRules.dropSinkTags(names);
@@ -293,7 +295,7 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
     put(call, rule.name(), setting, isOfDevice(rule.name()));
   }
 
-  /// The fields of a rule as the API has them.
+  /// Returns the fields of a rule in their API representation.
   public static List<RuleDefinition.Field> fieldsOf(Rule rule) {
     return Objects.requireNonNullElse(RuleDefinitions.of(rule).fields(), List.of());
   }
@@ -359,9 +361,10 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
     }
   }
 
-  /// Names the fields of the request instead of the keys of the configuration.
+  /// Creates an error that refers to the fields of the request instead of the configuration
+  /// settings.
   ///
-  /// @param prefix where the rule is in the request
+  /// @param prefix the path of the rule within the request
   private static ApiException invalid(String key, List<FieldError> errors, String prefix) {
     List<FieldError> named = new ArrayList<>();
     for (FieldError error : errors) {
@@ -376,7 +379,7 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
     return ApiException.invalid(named);
   }
 
-  /// Reads an entry of `telemetry.rules` without setting it.
+  /// Parses and validates an entry of `telemetry.rules` without applying it.
   private Rule read(String name, JsonNode value)
       throws RunningConfiguration.ConfigRejectedException {
     try {

@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The alarms of data rules, as notifications need them.
+/// Gives notifications access to the alarms of data rules.
 ///
-/// @param ended whether the device of an alarm was removed
+/// @param ended tests whether the device of an alarm was removed
 record RuleConditions(
     Supplier<List<Rule>> rules, Predicate<Trouble.Origin> normal, Predicate<Trouble.Origin> ended)
     implements ValueConditions {

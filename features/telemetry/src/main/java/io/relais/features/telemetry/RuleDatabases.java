@@ -18,7 +18,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 
-/// The data rules that are databases.
+/// Implements [Databases] on top of the data rules that are marked as databases.
 record RuleDatabases(Telemetry telemetry, Store store, RuleChangeEndpoints rules, ApiParts api)
     implements Databases {
   @Override
@@ -47,7 +47,7 @@ record RuleDatabases(Telemetry telemetry, Store store, RuleChangeEndpoints rules
   public void create(Call call, String name, Duration retention) throws InterruptedException {
     QuorumCheck.require(store);
     requireFinalized(telemetry);
-    // No other change of the configuration may come between the checks and the new rule.
+    // Prevent other configuration changes between the checks and the creation of the rule.
     synchronized (api.configuration()) {
       if (exists(name)) {
         return;

@@ -23,7 +23,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Translates telemetry rules for the API, by the names and types of their components.
+/// Converts data rules to and from their API representation, by matching the names and types of
+/// record components.
 final class RuleDefinitions {
   private static final Map<TimeUnit, String> UNITS =
       Map.of(
@@ -36,7 +37,7 @@ final class RuleDefinitions {
           TimeUnit.NANOSECONDS,
           "ns");
 
-  /// The fields whose keys in the configuration have another name.
+  /// Maps API field names to setting names, for the fields where the two differ.
   private static final Map<String, String> KEYS =
       Stream.of(RuleDefinition.class.getNestMembers())
           .flatMap(type -> Stream.of(type.getRecordComponents()))
@@ -67,8 +68,8 @@ final class RuleDefinitions {
         field -> {
           Object value =
               written(field.getGenericType(), values.get(field.getName().replace("Seconds", "")));
-          // Clients of earlier releases refuse fields that they do not know, so unused ones are
-          // left out.
+          // Clients of earlier releases reject unknown fields, so newer fields are omitted if they
+          // are unused.
           boolean isNewer = field.getAccessor().isAnnotationPresent(JsonInclude.class);
           return isNewer && List.of().equals(value) ? null : value;
         });
@@ -93,7 +94,8 @@ final class RuleDefinitions {
     };
   }
 
-  /// Numbers like `ON=1` keep their order. Tags like `site:lyon` have none, and are sorted.
+  /// Formats a map as strings. Number mappings like `ON=1` keep their order. Tags like `site:lyon`
+  /// are unordered, so they are sorted.
   private static List<String> written(Map<?, ?> pairs) {
     List<String> numbers = new ArrayList<>();
     List<String> tags = new ArrayList<>();
@@ -109,9 +111,9 @@ final class RuleDefinitions {
     return Stream.concat(numbers.stream(), tags.stream().sorted()).toList();
   }
 
-  /// The rule as an entry of `telemetry.rules`.
+  /// Converts the rule to an entry of `telemetry.rules`.
   static JsonNode setting(RuleDefinition rule) {
-    // Parsed from text, so that its numbers equal those of a stored revision.
+    // Serialize and reparse, so that the number nodes equal those of a stored revision.
     JsonNode json = Json.MAPPER.readTree(Json.MAPPER.writeValueAsBytes(rule));
     if (json.path("schema").isContainer()) {
       ((ObjectNode) json).put("schema", json.get("schema").toString());
@@ -133,7 +135,7 @@ final class RuleDefinitions {
     json.forEach(RuleDefinitions::renameFields);
   }
 
-  /// Translates a key like `alarms.0.silence` to the field `alarms[0].silenceSeconds`.
+  /// Translates a setting like `alarms.0.silence` to the API field `alarms[0].silenceSeconds`.
   static String field(String key) {
     String field = key.replaceAll("\\.(\\d+)", "[$1]");
     for (Map.Entry<String, String> names : KEYS.entrySet()) {

@@ -29,11 +29,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Shows what a data rule would make of messages that a caller has sent along.
+/// Shows what a data rule would produce from the sample messages in a request.
 ///
-/// Owner: the thread of the call.
+/// Owner: the request thread.
 final class RulePreviews {
-  /// A preview shows no further messages after this many bytes.
+  /// A preview omits further published messages once it has reached this many bytes.
   private static final int PUBLISHED_BYTES_MAX = 64 << 10;
 
   private final Rule rule;
@@ -51,7 +51,8 @@ final class RulePreviews {
             : new Reshaper(rule, settings.libraries(), settings.payloadBytesMax());
   }
 
-  /// Sparkplug births among the messages count before those of the store.
+  /// Converts the samples to arrivals. Sparkplug births among the samples take precedence over the
+  /// births in the store.
   static List<Arrival> arrivals(List<RuleSamples.Sample> samples, Births stored) {
     Map<String, String> births = new HashMap<>();
     List<Arrival> arrivals = new ArrayList<>();

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What the data rules would do with a message, as steps of an explanation.
+/// Describes what the data rules would do with a message, as steps of an explanation.
 final class RuleSteps {
   private RuleSteps() {}
 

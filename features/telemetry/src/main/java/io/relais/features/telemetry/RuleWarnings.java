@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Says which backlogs and points a change of the data rules deletes.
+/// Warns about the backlogs and points that a change to the data rules would delete.
 final class RuleWarnings {
   private RuleWarnings() {}
 

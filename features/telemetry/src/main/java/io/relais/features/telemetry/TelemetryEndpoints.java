@@ -30,8 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// API calls that show how telemetry rules and sinks are doing. In a cluster the leader answers,
-/// because it writes to all sinks. Only the histories are listed by each node.
+/// The REST endpoints that show the status of data rules and sinks. In a cluster, the leader
+/// responds, because it writes to all sinks. The exception is the history, which each node reports
+/// for itself.
 record TelemetryEndpoints(
     Telemetry telemetry,
     Store store,
@@ -144,7 +145,8 @@ record TelemetryEndpoints(
         store.node());
   }
 
-  /// All histories, and the other sinks as the leader sees them.
+  /// Merges the nodes' lists into the history of every node, plus the other sinks as the leader
+  /// reports them.
   private List<TelemetrySink> onceEach(List<TelemetrySink> all) {
     ClusterView cluster = store.cluster();
     String leader = cluster == null ? null : cluster.leader();

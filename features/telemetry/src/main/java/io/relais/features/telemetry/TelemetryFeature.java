@@ -37,7 +37,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the rules and sinks of the section `telemetry`, and serves the history and the boards.
+/// Runs the rules and sinks of the `telemetry` section, and serves the history and the boards.
 public final class TelemetryFeature implements Feature, MessageInspector, Backup.Lender {
   public static final class Factory implements FeatureFactory<TelemetryFeature> {
     @Override
@@ -56,7 +56,8 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
   private final DeviceRuleStore deviceRules;
   private final EndedAlarms endedAlarms;
   private volatile Function<@Nullable Caller, TileDevices> tileDevices = unused -> unused2 -> null;
-  private @Nullable TelemetrySettings configured; // null: it waits for a configuration that fits
+  // null while the node waits for a configuration that it can apply
+  private @Nullable TelemetrySettings configured;
 
   private TelemetryFeature(FeatureContext context) throws IOException {
     this.context = context;
@@ -76,7 +77,8 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     if (context.isIsolated()) {
       telemetry.holdSinks();
     }
-    // Without the settings of the API, it would delete their backlogs and use the wrong retention.
+    // If this node has rejected the settings made through the API, applying the rest would delete
+    // the backlogs of their rules and use the wrong retention.
     if (context.running().rejectionReason() == null) {
       try {
         apply(settings);
@@ -136,7 +138,7 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     return telemetry.settings().rules();
   }
 
-  /// The history, after it has written the waiting messages of some measurements.
+  /// Returns the history after it has written the pending messages of the selected measurements.
   public History flushedHistory(Predicate<String> measurements) {
     telemetry.flushHistory(measurements, true);
     return telemetry.history();
@@ -146,12 +148,13 @@ public final class TelemetryFeature implements Feature, MessageInspector, Backup
     return new RuleDatabases(telemetry, store, ruleChanges, context.api());
   }
 
-  /// Those of all boards.
+  /// Returns the tiles of all boards.
   public List<Board.Tile> tiles() {
     return boards.tiles();
   }
 
-  /// @param devices gets null for a link
+  /// @param devices returns the devices for a caller. The caller is null if the board is viewed
+  ///   through a read-only link
   public void showOnTiles(Function<@Nullable Caller, TileDevices> devices) {
     tileDevices = devices;
   }

@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Decides whether a chart tile shows a state or a meter, and so needs a further curve. The History
-/// page has the same rules in `subjects.ts`; both are tested with `chart-kinds.txt`.
+/// Decides whether a chart tile shows a state or a meter, and therefore needs an additional curve.
+/// The History page implements the same rules in `subjects.ts`, and both are tested with
+/// `chart-kinds.txt`.
 final class TileCurves {
   private static final Pattern METER_UNITS = Pattern.compile("[kMG]?Wh|k?varh|m³|ft³|CCF");
   private static final Pattern METER_FIELDS =
@@ -26,7 +27,8 @@ final class TileCurves {
 
   private TileCurves() {}
 
-  /// The changes of a state, or the consumption of a meter whose tile names no aggregate.
+  /// Returns the query for the additional curve, if any: the changes of a state, or the consumption
+  /// of a meter whose tile specifies no aggregate.
   static Optional<Query> additional(
       Board.Tile tile, TagFilter tags, BoardValues.Tile values, long nowMillis) {
     List<LatestValues> latest = values.latest();
@@ -55,7 +57,8 @@ final class TileCurves {
             isState));
   }
 
-  /// Hours, so that the browser can add them up to the days of its own time zone.
+  /// Returns the step for a meter. It is normally one hour, so that the browser can add up the
+  /// hours to days in its own time zone.
   private static long meterStep(long rangeMillis) {
     if (rangeMillis <= HOUR_MILLIS) {
       return TimeUnit.MINUTES.toMillis(1);
@@ -63,8 +66,8 @@ final class TileCurves {
     return rangeMillis <= 92 * DAY_MILLIS ? HOUR_MILLIS : DAY_MILLIS;
   }
 
-  /// The history stores booleans as 0 and 1, so these count as states unless they have a unit or a
-  /// state class.
+  /// Whether the tile shows a state. The history stores booleans as 0 and 1, so those values count
+  /// as states unless they have a unit or a state class.
   private static boolean isState(
       Board.Tile tile, List<LatestValues> latest, String deviceClass, @Nullable String stateClass) {
     if (!requireNonNullElse(tile.aggregate(), "last").matches("last|mean")) {
@@ -84,7 +87,7 @@ final class TileCurves {
     if (stateClass != null) {
       return stateClass.startsWith("total");
     }
-    // Tasmota reports the energy of the day before in kWh too.
+    // Tasmota also reports yesterday's energy in kWh, but that value is not a meter.
     if (deviceClass.endsWith("_storage") || tile.field().matches("(?i).*yesterday.*")) {
       return false;
     }

@@ -5,14 +5,15 @@ import io.relais.api.BoardValues;
 import io.relais.api.StoredField;
 import org.jspecify.annotations.Nullable;
 
-/// Tells a board about the discovered devices behind its tiles.
+/// Provides a board with information about the discovered devices that its tiles show.
 ///
-/// Owner: one call of the API.
+/// Owner: one API request.
 public interface TileDevices {
   /// @return null if the tile shows no discovered device
   BoardValues.@Nullable Live of(Board.Tile tile);
 
-  /// For a tile that was made before the history of its device began.
+  /// Returns where the history stores the tile's value, or null. It is needed for a tile that was
+  /// created before its device was recorded.
   default @Nullable StoredField historyOf(Board.Tile tile) {
     return null;
   }

@@ -10,20 +10,21 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Says how far the value of a tile can be trusted.
+/// Determines the status of a tile's value, which shows how reliable the value is.
 final class TileStatus {
   private static final long STALE_SECONDS = 7_200;
 
   private TileStatus() {}
 
-  /// @param ofDevice null: the tile shows no discovered device
+  /// @param ofDevice the live data of the tile's device, or null if the tile shows no discovered
+  ///   device
   static BoardValues.Live of(
       Board.Tile tile,
       List<LatestValues> latest,
       BoardValues.@Nullable Live ofDevice,
       Instant now) {
     Instant limit = now.minusSeconds(requireNonNullElse(tile.staleSeconds(), STALE_SECONDS));
-    // A door can be silent for days.
+    // By default, states do not go stale, because a door sensor can be silent for days.
     boolean isState = !requireNonNullElse(tile.states(), List.of()).isEmpty();
     boolean isStale =
         latest.stream()

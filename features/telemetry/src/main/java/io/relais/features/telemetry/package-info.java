@@ -1,4 +1,4 @@
-/// Telemetry as a feature of a node, with its calls.
+/// The telemetry feature of a node, with its REST endpoints.
 @NullMarked
 package io.relais.features.telemetry;
 

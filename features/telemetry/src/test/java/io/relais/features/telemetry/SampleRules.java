@@ -8,7 +8,10 @@ import io.relais.telemetry.rule.Rule;
 public final class SampleRules {
   private SampleRules() {}
 
-  /// @param keys as in the configuration, in JSON with single quotes
+  /// Returns a rule named `air` with the filter `air/{room}`.
+  ///
+  /// @param keys further settings of the rule, named as in the configuration, as JSON members with
+  ///   single quotes
   public static Rule air(String keys) {
     String json = "{'filter': 'air/{room}', " + keys + "}";
     return ConfigurationLoader.rule("air", Json.MAPPER.readTree(json.replace('\'', '"')))

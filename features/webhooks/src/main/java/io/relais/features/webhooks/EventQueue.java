@@ -5,10 +5,11 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The events that wait for a webhook, numbered in the order of their arrival.
+/// The events that are waiting for a webhook, numbered in order of arrival.
 ///
-/// Owner: loops call [#offer], without a lock and without waiting. The thread of the webhook does
-/// the rest. Limits: a number of events, and [#BYTES_MAX].
+/// Owner: event loops call [#offer], which takes no lock and does not block. The webhook's thread
+/// calls the other methods. Limits: the number of events passed to [#offer] as the maximum, and
+/// [#BYTES_MAX].
 final class EventQueue {
   private static final long BYTES_MAX = 64L << 20;
 
@@ -18,7 +19,7 @@ final class EventQueue {
   private final AtomicLong bytes = new AtomicLong();
   private long end;
 
-  /// @return false if it does not fit
+  /// @return false if the queue has no room for the event
   boolean offer(Occurrence occurrence, int sizeMax) {
     long events = size.incrementAndGet();
     if (bytes.addAndGet(occurrence.message.bytes()) > BYTES_MAX || events > sizeMax) {
@@ -34,7 +35,7 @@ final class EventQueue {
     size.decrementAndGet();
   }
 
-  /// Numbers what has arrived.
+  /// Assigns numbers to the newly arrived events, and discards duplicates.
   void collect() {
     for (Occurrence occurrence = arrived.poll(); occurrence != null; occurrence = arrived.poll()) {
       if (occurrence.isRepetition()) {
@@ -53,7 +54,8 @@ final class EventQueue {
     return numbered.isEmpty();
   }
 
-  /// They have a gap if later events were taken before refused ones.
+  /// Returns the numbers of the waiting events. They have a gap if later events were accepted while
+  /// earlier events were refused.
   Iterable<Long> numbers() {
     return numbered.keySet();
   }
@@ -62,7 +64,7 @@ final class EventQueue {
     return end;
   }
 
-  /// Any thread.
+  /// May be called from any thread.
   long size() {
     return size.get();
   }

@@ -15,7 +15,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/// An event that waits for a webhook. No two are equal.
+/// An event that is waiting to be sent by a webhook. Instances are compared by identity.
 ///
 /// Owner: immutable.
 final class Occurrence {
@@ -25,7 +25,7 @@ final class Occurrence {
   private final WebhookScope scope;
   private final long atMillis;
 
-  /// @param earlierFilters those of the webhook before the one that has matched
+  /// @param earlierFilters the webhook's filters that come before the filter that matched
   Occurrence(
       WebhookEvent event,
       List<String> earlierFilters,
@@ -39,14 +39,15 @@ final class Occurrence {
     this.atMillis = atMillis;
   }
 
-  /// If several filters match a message, it is added once for each.
+  /// Whether this event is a duplicate. A message is queued once per matching filter, and only the
+  /// first filter's copy counts.
   boolean isRepetition() {
     return earlierFilters.stream().anyMatch(filter -> Topics.matches(filter, message.topic()));
   }
 
   byte[] json() {
     if (event != WebhookEvent.MESSAGE_PUBLISHED) {
-      // The event is already a JSON object. It only gets one more field.
+      // The payload is already a JSON object, so just insert the event field.
       String text = new String(message.payload(), StandardCharsets.UTF_8);
       return "{\"event\":\"%s\",%s"
           .formatted(event.label(), text.substring(1))
@@ -66,7 +67,7 @@ final class Occurrence {
               .decode(ByteBuffer.wrap(message.payload()))
               .toString());
       fields.put("encoding", "text");
-    } catch (CharacterCodingException e) { // no text
+    } catch (CharacterCodingException e) { // not valid UTF-8
       fields.put("payload", Base64.getEncoder().encodeToString(message.payload()));
       fields.put("encoding", "base64");
     }

@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends events and messages to an HTTP service, in batches of JSON. It subscribes to the topics of
-/// the events, so the broker creates no events that nobody wants.
+/// Sends events and messages to an HTTP service in JSON batches. The webhook subscribes to the
+/// topics of its events, so the broker does not create events that nobody needs.
 ///
-/// Owner: loops add events. The thread `relais-webhook-NAME` sends them. One thread at a time
-/// starts and changes it. Limits: those of [EventQueue].
+/// Owner: event loops add events, and the `relais-webhook-NAME` thread sends them. Only one thread
+/// at a time may start or change the webhook. Limits: see [EventQueue].
 public final class Webhook implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
 
-  /// Collects the messages of a filter, on the node of their publisher.
+  /// Collects the messages that match a filter, on the node to which their publisher is connected.
   private record Tapped(
       Webhook webhook, String filter, WebhookEvent event, List<String> earlierFilters)
       implements Tap {
@@ -58,7 +58,7 @@ public final class Webhook implements AutoCloseable {
   private volatile WebhookSender sender;
   private WebhookClient client;
 
-  /// @throws IOException if the file with certificate authorities cannot be used
+  /// @throws IOException if the CA file cannot be used
   public Webhook(WebhookSettings settings, Clock clock) throws IOException {
     this.settings = settings;
     this.clock = clock;
@@ -74,7 +74,7 @@ public final class Webhook implements AutoCloseable {
     worker = Worker.platform("webhook-" + settings.name(), new Sending());
   }
 
-  /// Starts to collect events.
+  /// Starts collecting events.
   ///
   /// @param tap subscribes a tap to a filter
   public void start(BiConsumer<String, Tap> tap) {
@@ -82,7 +82,7 @@ public final class Webhook implements AutoCloseable {
     change(settings, tap, (unused, unused2) -> {});
   }
 
-  /// Keeps the counters, and the events that wait.
+  /// Applies new settings. The counters and the queued events are kept.
   public void change(
       WebhookSettings next, BiConsumer<String, Tap> tap, BiConsumer<String, Tap> untap) {
     settings = next;
@@ -107,13 +107,13 @@ public final class Webhook implements AutoCloseable {
     taps.retainAll(desiredTaps);
   }
 
-  /// Ends a webhook that is no longer configured.
+  /// Unsubscribes and stops a webhook that is no longer configured.
   public void remove(BiConsumer<String, Tap> untap) {
     taps.forEach(tapped -> untap.accept(tapped.filter, tapped));
     close();
   }
 
-  /// Runs on a loop.
+  /// Runs on an event loop.
   private void offer(Occurrence occurrence) {
     if (!queue.offer(occurrence, settings.queueEvents())) {
       queueFull.incrementAndGet();
@@ -148,7 +148,7 @@ public final class Webhook implements AutoCloseable {
     sender = new WebhookSender(newSettings, queue, tally, client::post, clock);
   }
 
-  // ---- for any thread
+  // ---- may be called from any thread
 
   public WebhookSettings settings() {
     return settings;
@@ -167,7 +167,7 @@ public final class Webhook implements AutoCloseable {
         error == null ? 0 : error.at().toEpochMilli());
   }
 
-  /// Why it sends nothing or its events wait; null: it works.
+  /// Returns why the webhook sends nothing or why its events are delayed, or null if it is working.
   public @Nullable String problem() {
     String unknownTenant = settings.scope().problem();
     return unknownTenant == null ? sender.problem() : unknownTenant;
@@ -189,10 +189,10 @@ public final class Webhook implements AutoCloseable {
     worker.close();
   }
 
-  /// Posts a batch without events, on a connection of its own. Any thread that may wait.
+  /// Posts an empty batch on a separate connection. May be called from any thread, and may block.
   ///
-  /// @return what has answered
-  /// @throws IOException with a message for operators
+  /// @return a description of the response
+  /// @throws IOException if the test fails, with a message for operators
   public String test() throws IOException, InterruptedException {
     try (var testClient = new WebhookClient(settings)) {
       if (testClient.post(List.of()) instanceof Bisector.Refused refused) {

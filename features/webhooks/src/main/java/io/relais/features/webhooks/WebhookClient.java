@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
 
-/// Posts events to the service of a webhook.
+/// Posts events to a webhook's HTTP service.
 ///
 /// Owner: one thread.
 final class WebhookClient implements AutoCloseable {
@@ -28,7 +28,7 @@ final class WebhookClient implements AutoCloseable {
         new Requests(new Endpoint(settings.url(), headers, settings.ca(), settings.timeout()));
   }
 
-  /// Its errors quote nothing of an answer, see [WebService].
+  /// Posts the events as a JSON array. Error messages never quote the response; see [WebService].
   Bisector.Outcome post(List<Occurrence> events) throws IOException, InterruptedException {
     var body = new ByteArrayOutputStream();
     body.write('[');

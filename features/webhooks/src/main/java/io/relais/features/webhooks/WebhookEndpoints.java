@@ -15,7 +15,7 @@ import io.relais.runtime.problem.ApiException;
 import io.relais.server.config.WebhookEvent;
 import java.time.Instant;
 
-/// API calls for webhooks.
+/// The REST endpoints for webhooks.
 record WebhookEndpoints(Webhooks webhooks, String node, AuditLog audit, Clock clock) {
 
   void addTo(Operations operations) {

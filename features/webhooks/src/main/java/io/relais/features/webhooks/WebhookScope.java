@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The part of the broker that a webhook sees. The webhook of a tenant sees the same events and
-/// names as a client of that tenant.
+/// The part of the broker that a webhook sees. A tenant's webhook sees the same events and names as
+/// a client of that tenant.
 ///
-/// @param tenant null: the whole broker
-/// @param mount of the tenant; null if there is no tenant, or if it does not exist
+/// @param tenant the tenant's name, or null for the whole broker
+/// @param mount the tenant's mount, or null if no tenant is set or the tenant does not exist
 public record WebhookScope(@Nullable String tenant, @Nullable Mount mount) {
   public static final WebhookScope WHOLE_BROKER = new WebhookScope(null, null);
 
@@ -22,7 +22,7 @@ public record WebhookScope(@Nullable String tenant, @Nullable Mount mount) {
     return new WebhookScope(tenant, found == null ? null : found.settings(tenant).mount());
   }
 
-  /// Why the webhook sees nothing, or null.
+  /// Returns why the webhook sees nothing, or null if the scope is valid.
   @Nullable String problem() {
     return tenant != null && mount == null
         ? "The tenant '%s' does not exist, so the webhook sends nothing. Correct its tenant setting, or add the tenant"
@@ -30,7 +30,7 @@ public record WebhookScope(@Nullable String tenant, @Nullable Mount mount) {
         : null;
   }
 
-  /// The broker's names for the filters of the webhook.
+  /// Translates the webhook's filters into the broker's topic namespace.
   List<String> brokerFilters(List<String> filters) {
     if (tenant == null) {
       return filters;
@@ -38,7 +38,8 @@ public record WebhookScope(@Nullable String tenant, @Nullable Mount mount) {
     return mount == null ? List.of() : filters.stream().map(mount::mounted).toList();
   }
 
-  /// The filter `acme/#` also matches `acme` and `acme/$x`, which are outside the tenant.
+  /// Whether a topic is in this scope. The check is needed because the filter `acme/#` also matches
+  /// `acme` and `acme/$x`, which are outside the tenant.
   boolean contains(String topic) {
     return tenant == null || (mount != null && mount.contains(topic));
   }

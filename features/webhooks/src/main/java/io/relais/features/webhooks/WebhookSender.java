@@ -24,17 +24,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes batches of the queue of a webhook, sends them, and counts what becomes of each event.
+/// Takes batches from a webhook's queue, sends them, and counts the outcome of each event.
 ///
-/// Owner: the thread of the webhook. Any thread may call [#problem].
+/// Owner: the webhook's thread. Any thread may call [#problem].
 final class WebhookSender {
   private static final Logger LOG = LoggerFactory.getLogger(Webhook.class);
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
 
-  /// How often a waiting sender looks for a skip and for new settings.
+  /// How often a waiting sender checks for a skip request and for new settings.
   private static final Duration PAUSE_MAX = Duration.ofMillis(100);
 
-  /// What outlives a change of the settings. Any thread may read it.
+  /// The counters and failures, which survive a change of the settings. May be read from any
+  /// thread.
   static final class Tally {
     final Failures failures;
     final AtomicLong sent = new AtomicLong();
@@ -58,8 +59,8 @@ final class WebhookSender {
   private final Bisector<Occurrence> batches =
       new Bisector<>(Requests.BODY_BYTES, event -> event.message.bytes(), event -> event);
   private long batchDueNanos;
-  private int attempts; // that have failed in a row
-  private long attemptedBelow; // by the first of them
+  private int attempts; // consecutive failed attempts
+  private long attemptedBelow; // end (exclusive) of the events in the first failed attempt
 
   WebhookSender(
       WebhookSettings settings,
@@ -75,14 +76,16 @@ final class WebhookSender {
     var backoff = new Backoff(settings.retryWait(), Duration.ofMinutes(1));
     delivery = new DeliveryMachine(clock, backoff, PROBE_PAUSE, new SplittableRandom());
     queue.numbers().forEach(number -> delivery.onQueued(number, number + 1));
-    delivery.onQueued(queue.end(), queue.end()); // the newest may have been delivered
+    // the newest events may already have been delivered
+    delivery.onQueued(queue.end(), queue.end());
     dropLog = new Interval(clock, Duration.ofMinutes(1));
     batchDueNanos = clock.nanos();
   }
 
   /// Sends at most one batch.
   ///
-  /// @return the pause before the next step. A new event should end it
+  /// @return the delay before the next step. The caller should cut the delay short when a new event
+  ///   arrives
   Duration step() throws InterruptedException {
     long now = clock.nanos();
     if (queue.isEmpty()) {
@@ -98,7 +101,7 @@ final class WebhookSender {
     batchDueNanos = now;
     delivery.onQueued(queue.first(), queue.end());
     if (!delivery.canSkip()) {
-      tally.failures.cancelSkip(); // it was meant for an earlier outage
+      tally.failures.cancelSkip(); // the skip request was meant for an earlier outage
     }
     return switch (tally.failures.wantsSkip() ? delivery.nextToSkip() : delivery.next()) {
       case Action.Wait(Duration time) -> time.compareTo(PAUSE_MAX) < 0 ? time : PAUSE_MAX;
@@ -156,7 +159,7 @@ final class WebhookSender {
 
   private void onFailure(Action.Purpose purpose) {
     String problem = delivery.problem();
-    // A repeat and the probe behind it are one attempt.
+    // A retry and the probe that follows it count as one attempt.
     if (problem == null
         || purpose == Action.Purpose.ISOLATE
         || delivery.state() == DeliveryMachine.State.PROBING) {
@@ -171,7 +174,8 @@ final class WebhookSender {
       attempts = 0;
       delivery.resume();
     }
-    // Without room, the event that the service would take could never get in.
+    // Free space in the queue. Otherwise, an event that the service would accept could never be
+    // queued.
     while (isRefused && !queue.isEmpty() && queue.isNearlyFull(settings.queueEvents())) {
       onDropped(removeBelow(queue.first() + 1).getFirst(), problem, tally.refused);
     }

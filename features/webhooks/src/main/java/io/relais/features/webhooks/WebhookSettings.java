@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
 /// The configuration of a webhook.
 ///
 /// @param name the name for logs and metrics
-/// @param topics filters for [WebhookEvent#MESSAGE_PUBLISHED]
+/// @param topics the topic filters for [WebhookEvent#MESSAGE_PUBLISHED]
 /// @param headers the headers of each request
-/// @param batchEvents how many events a request may contain
+/// @param batchEvents the maximum number of events per request
 /// @param batchTime how long a batch waits for more events
-/// @param queueEvents how many events may wait
-/// @param timeout the time for a whole answer
-/// @param attempts the number of attempts for a batch; 0: unlimited
-/// @param retryWait the time before the second attempt. It doubles with each further one
-/// @param ca additional certificate authorities; null: only those of the JDK
+/// @param queueEvents the maximum number of queued events
+/// @param timeout the timeout for the complete response
+/// @param attempts the maximum number of attempts per batch, or 0 for no limit
+/// @param retryWait the delay before the second attempt. It doubles with each further attempt
+/// @param ca a file with additional CA certificates, or null to trust only the JDK's CAs
 public record WebhookSettings(
     String name,
     URI url,
@@ -34,7 +34,7 @@ public record WebhookSettings(
     @Nullable Path ca,
     WebhookScope scope) {
 
-  /// @param value may be a secret
+  /// @param value the header value, which may be a secret
   public record Header(String name, String value) {
     @Override
     public String toString() {

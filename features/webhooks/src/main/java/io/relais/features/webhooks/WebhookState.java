@@ -4,14 +4,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of a webhook.
 ///
-/// @param queued events that wait or are being sent
-/// @param sent events that the service has accepted
-/// @param retries repeated requests
-/// @param droppedQueueFull events that did not fit into the queue
-/// @param droppedFailed events that were dropped after the last attempt
-/// @param droppedRefused events that the service has refused
-/// @param lastError null: there was none
-/// @param lastErrorMillis the time since 1970; 0: there was none
+/// @param queued the number of events that are waiting or being sent
+/// @param sent the number of events that the service has accepted
+/// @param retries the number of retried requests
+/// @param droppedQueueFull the number of events that did not fit into the queue
+/// @param droppedFailed the number of events that were dropped after the last attempt
+/// @param droppedRefused the number of events that the service has refused
+/// @param lastError the last error message, or null if there was no error
+/// @param lastErrorMillis the time of the last error in epoch milliseconds, or 0 if there was no
+///   error
 public record WebhookState(
     long queued,
     long sent,

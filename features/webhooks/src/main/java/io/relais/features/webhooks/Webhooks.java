@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /// The webhooks of a node.
 ///
-/// Owner: its lock for changes. Any thread may ask.
+/// Owner: its lock guards changes. Query methods may be called from any thread.
 final class Webhooks implements AutoCloseable {
   private final Taps taps;
   private volatile List<Webhook> running = List.of();
@@ -26,8 +26,9 @@ final class Webhooks implements AutoCloseable {
     this.taps = taps;
   }
 
-  /// @param configured from [#make]. One that runs under the same name takes over its settings,
-  ///   unless its scope changes, because its waiting events are not meant for the new tenant
+  /// @param configured the webhooks returned by `create`. A running webhook with the same name
+  ///   keeps running with the new settings. If the scope has changed, it is replaced instead,
+  ///   because its queued events are not meant for the new tenant
   synchronized void change(List<Webhook> configured) {
     if (closed) {
       return;
@@ -66,9 +67,10 @@ final class Webhooks implements AutoCloseable {
     running.forEach(Webhook::close);
   }
 
-  /// They hold nothing that must be closed until they start.
+  /// Creates the webhooks without starting them. They do not need to be closed unless they are
+  /// started.
   ///
-  /// @throws IOException with the file that causes the problem
+  /// @throws IOException if a file cannot be used. The message names the file
   static List<Webhook> make(
       List<WebhookConfiguration> configured, Map<String, TenantConfiguration> tenants, Clock clock)
       throws IOException {

@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the entries of `webhooks`. They outlive the broker, so that they send its last events.
+/// Runs the webhooks in the `webhooks` setting. They stop after the broker, so that they can send
+/// its last events.
 public final class WebhooksFeature implements Feature, EntryTester {
   private static final AlarmKind FAILING = AlarmKind.outage("webhook-failing");
 

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Each event is a number. Negative ones are bad, unless a test says otherwise.
+/// Tests a [WebhookSender] with events that are numbers. The server refuses negative numbers,
+/// unless a test says otherwise.
 class WebhookSenderTest {
   private static final int QUEUE_EVENTS = 1_000;
 

@@ -14,14 +14,16 @@ import java.security.SecureRandom;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A bridge to another MQTT broker. It is a client with a persistent session at both brokers, and
-/// passes packets between the two connections.
+/// A bridge to another MQTT broker. It is a client with a persistent session on both brokers, and
+/// relays packets between the two connections.
 ///
-/// @param clientId at the other broker; null: that of the [BridgeRecord]
-/// @param bridgeBit whether CONNECT in MQTT 3 says that this is a bridge
-/// @param window unacknowledged messages in each direction
-/// @param packetBytesMax what the other broker accepts, if it does not say so itself
-/// @param stateTopic where the other broker retains 1 or 0, for connected or not
+/// @param clientId the client ID on the remote broker, or null to use the ID in the [BridgeRecord]
+/// @param bridgeBit whether an MQTT 3 CONNECT identifies the client as a bridge
+/// @param window the maximum number of unacknowledged messages in each direction
+/// @param packetBytesMax the largest packet that the remote broker accepts, for brokers that do not
+///   announce a limit
+/// @param stateTopic the topic on the remote broker whose retained message is 1 while the bridge is
+///   connected, and 0 otherwise
 public record Bridge(
     Remote remote,
     ProtocolVersion version,
@@ -67,7 +69,7 @@ public record Bridge(
   @Override
   public void prepare(ConnectorThread thread) throws IOException, InterruptedException {
     new BridgeConnection(this, thread, new BrokerQuirks(thread.name())).prepare();
-    LocalState.tell(this, thread, false); // a crash may have left a 1
+    LocalState.tell(this, thread, false); // after a crash, the retained state may still be 1
   }
 
   @Override
@@ -85,7 +87,8 @@ public record Bridge(
     }
   }
 
-  /// With the bridge's client ID or will, a test would take over its session or change its state.
+  /// Tests the connection with a random client ID and no will. With the bridge's own client ID or
+  /// will, the test would take over the bridge's session or change its published state.
   String test() throws IOException, InterruptedException {
     String id = "relais-test-%08x".formatted(new SecureRandom().nextInt());
     String password = remote.password().read();

@@ -31,10 +31,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt of a bridge: connects to both brokers, subscribes, and watches the two [Relay]s
-/// until something fails.
+/// One connection attempt of a bridge. It connects to both brokers, subscribes, and monitors the
+/// two [Relay]s until something fails.
 ///
-/// Owner: the thread of the bridge.
+/// Owner: the bridge's thread.
 final class BridgeConnection {
   private static final long TICK_MILLIS = 100;
   private static final int LOCAL_TIMEOUT_MILLIS = 30_000;
@@ -43,10 +43,11 @@ final class BridgeConnection {
   private static final long QUIET_MILLIS = 250;
   private static final long REFUSED_FILTERS_MILLIS = 30_000;
 
-  /// With so many retained messages, a queue of Mosquitto (1,000 by default) may have overflown.
+  /// With this many retained messages, Mosquitto's queue (1,000 messages by default) may have
+  /// overflowed.
   private static final int MANY_RETAINED = 500;
 
-  /// Ends a connection that has done nothing wrong.
+  /// Thrown to close a healthy connection in an orderly way.
   private static final class Over extends IOException {}
 
   private final Bridge bridge;
@@ -68,8 +69,8 @@ final class BridgeConnection {
     stored = BridgeRecord.of(thread.name(), administration);
   }
 
-  /// Gives the local session its subscriptions, so that messages wait even if the other broker has
-  /// never answered.
+  /// Creates the subscriptions of the local session, so that messages are queued even if the remote
+  /// broker has never been reachable.
   void prepare() throws IOException, InterruptedException {
     KeptSession session = BridgeRecord.session(thread.name(), administration);
     Map<String, Integer> before = new HashMap<>();
@@ -94,7 +95,8 @@ final class BridgeConnection {
     int windowIn = Math.min(bridge.window(), thread.broker().settings().limits().receiveMaximum());
     Dialer.Line line;
     try {
-      // A packet that was cut off is still too large after its topic has lost a prefix.
+      // Leave a margin, so that a truncated packet is still too large after a prefix is removed
+      // from its topic.
       line =
           new Dialer(
                   bridge,
@@ -127,7 +129,7 @@ final class BridgeConnection {
     }
   }
 
-  /// The time in which both links are open.
+  /// The phase in which both links are open.
   private final class Running {
     private final Dialer.Line line;
     private final MqttLink remote;
@@ -137,7 +139,8 @@ final class BridgeConnection {
     private final Filters filters;
     private final Crossed arrived = new Crossed(clock);
     private final long openedNanos = clock.nanos();
-    private @Nullable Suspect request; // that the other broker has not answered yet
+    // the request that the remote broker has not responded to yet
+    private @Nullable Suspect request;
 
     Running(Dialer.Line line, MqttLink local, Outflow out, Inflow in) {
       this.line = line;
@@ -191,7 +194,8 @@ final class BridgeConnection {
       }
     }
 
-    /// Learns from the end of the connection.
+    /// Updates the broker quirks after the connection has failed, and returns whether to reconnect
+    /// immediately.
     private boolean returnsAtOnce() throws InterruptedException {
       boolean hasHungUp = remote.hasHungUp();
       boolean isYoung = clock.nanos() - openedNanos < Outflow.REACTION_NANOS;
@@ -201,14 +205,15 @@ final class BridgeConnection {
           && out.isIdle()
           && request == null
           && quirks.refuses(Suspect.RETAIN)) {
-        quirks.forget(Suspect.RETAIN); // doing without it has not helped
+        quirks.forget(Suspect.RETAIN); // clearing the retain flag has not helped
       }
       return hasHungUp && out.onHangUp(request);
     }
 
-    /// Retained messages cross at each connection, so that those of QoS 0 catch up. On topics that
-    /// go both ways, an old value could then replace a new one. There they cross only the first
-    /// time, and ours go first, behind our backlog.
+    /// Subscribes on both brokers and exchanges retained messages. They are forwarded on every
+    /// connection, so that retained QoS 0 messages catch up too. On bidirectional topics, an old
+    /// value could then replace a newer one. So on those topics, retained messages are forwarded
+    /// only on the first connection, and the local ones are sent first, after the local backlog.
     private void catchUp() throws IOException, InterruptedException {
       List<String> known = line.hadSession() ? stored.filters() : List.of();
       KeptSession session = BridgeRecord.session(thread.name(), administration);
@@ -220,7 +225,8 @@ final class BridgeConnection {
           !line.hadSession()
               && !line.connect().cleanStart()
               && remote.version != ProtocolVersion.MQTT_3_1;
-      // Not after a hang-up: the message that has caused it would return forever.
+      // Do not resend retained messages after the remote broker has closed the connection: the
+      // message that caused the close would come back forever.
       if (!quirks.hasSentRetained || hasLostSession) {
         subscribeHere(
             local, map -> known.contains(map.reversed().filter()) ? Filters.NEVER : Filters.ALWAYS);
@@ -246,7 +252,8 @@ final class BridgeConnection {
         }
       }
       filters.subscribeUncovered(bridge.in(), unused -> true, unused -> Filters.ALWAYS);
-      // Not only the known ones, because MQTT 3.1 never says that it has a session.
+      // Check all stored filters, not only `known`, because MQTT 3.1 never reports an existing
+      // session.
       filters.unsubscribeOthers(stored.filters());
       var now =
           new BridgeRecord(stored.clientId(), bridge.in().stream().map(TopicMap::filter).toList());
@@ -259,12 +266,12 @@ final class BridgeConnection {
       completeRetained(shared.stream().filter(map -> known.contains(map.filter())).toList(), ours);
     }
 
-    /// @param unfetched the filters whose retained messages were not asked for
-    /// @param ours the retained topics that have gone out
+    /// @param unfetched the filters whose retained messages were not requested
+    /// @param ours the checksums of the retained topics that were sent to the remote broker
     private void completeRetained(List<TopicMap> unfetched, Set<Long> ours)
         throws IOException, InterruptedException {
       awaitRetained();
-      // Both brokers have changed a value, and each now has that of the other.
+      // If both brokers changed the same retained topic, each now has the other's value.
       boolean areSwapped = !Collections.disjoint(ours, arrived.retainedTopics());
       if (areSwapped) {
         for (TopicMap map : unfetched) {
@@ -331,9 +338,11 @@ final class BridgeConnection {
       return response;
     }
 
-    /// After a hang-up, a request goes alone, so that the next one shows who is at fault.
+    /// Prepares to send a request. After the remote broker has closed a connection, each request is
+    /// sent on its own, so that the next close identifies its cause.
     ///
-    /// @return false if the other broker would close the connection
+    /// @return false if the remote broker is known to close the connection in response to this
+    ///   request
     private boolean begin(Suspect suspect) throws IOException, InterruptedException {
       if (quirks.refuses(suspect)) {
         return false;
@@ -372,7 +381,7 @@ final class BridgeConnection {
     }
   }
 
-  /// @return false if the time is over
+  /// @return false on timeout
   private boolean watchUntil(BooleanSupplier isDone, long millisMax)
       throws IOException, InterruptedException {
     for (long waited = 0; waited < millisMax; waited += TICK_MILLIS) {
@@ -421,7 +430,8 @@ final class BridgeConnection {
         || remote.version.isV5() && !Topics.isPortable(message.properties())) {
       return "Its topic or a property contains control characters";
     }
-    // A prefix adds levels. Mosquitto and Relais close the connection above our default.
+    // A prefix adds topic levels. Mosquitto and Relais close the connection if a topic has more
+    // levels than our default limit.
     String problem = thread.problemWith(message.topic(), 0);
     return problem == null && PacketEncoder.size(message, remote.version) > maxBytes
         ? "%s accepts packets of up to %d bytes".formatted(remote.name, maxBytes)
@@ -472,7 +482,8 @@ final class BridgeConnection {
 
   private Packet.Connect connectPacket(int window) throws IOException {
     String password = bridge.remote().password().read();
-    // A store in memory forgets the random client ID, so each start would leave a session behind.
+    // An in-memory store forgets the random client ID, so each start would leave an orphaned
+    // session on the remote broker.
     boolean clean =
         bridge.cleanSession() || bridge.clientId() == null && !administration.store().isDurable();
     String state = bridge.stateTopic();
@@ -504,8 +515,8 @@ final class BridgeConnection {
     return filters;
   }
 
-  /// Has no time limit of its own, because the answer can come behind a long backlog. The link
-  /// notices a silent broker.
+  /// Sends a request and waits for the response. There is no timeout here, because the response can
+  /// arrive after a long backlog. The link detects an unresponsive broker.
   private Packet ask(MqttLink link, Packet request) throws IOException, InterruptedException {
     link.send(request);
     while (thread.isActive()) {

@@ -8,30 +8,31 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a bridge has learned from the connections that the other broker has closed. In MQTT 3, that
-/// is a broker's only way to say no.
+/// What a bridge has learned from the connections that the remote broker has closed. In MQTT 3,
+/// closing the connection (a hang-up) is a broker's only way to refuse something.
 ///
-/// After such a hang-up, the bridge sends one thing at a time: a feature, a message or a filter.
-/// What was alone on its way at [#STRIKES_MAX] hang-ups counts as refused.
+/// After a hang-up, the bridge sends one item at a time: a feature, a message or a filter. An item
+/// that was the only one in flight at [#STRIKES_MAX] hang-ups counts as refused.
 ///
-/// Owner: its lock. Limits: forgets everything at [#SUSPECTS_MAX].
+/// Owner: its lock. Limits: forgets everything once it tracks more than [#SUSPECTS_MAX] items.
 final class BrokerQuirks {
 
   private static final Logger LOG = LoggerFactory.getLogger(BrokerQuirks.class);
   private static final int STRIKES_MAX = 3;
   private static final int SUSPECTS_MAX = 100_000;
 
-  /// Enough to try a message in every form. Further hang-ups in a row are an outage.
+  /// The maximum number of consecutive immediate reconnects, which is enough to try a message in
+  /// every variant. Further hang-ups are treated as an outage.
   private static final int QUICK_RETURNS_MAX = 20;
 
   private final String bridge;
   private final Map<Suspect, Integer> strikes = new HashMap<>();
   private final Set<Suspect> proven = new HashSet<>();
   private final Set<Suspect> lastTries = new HashSet<>();
-  private int hangUps; // since something was taken
-  private int wary; // messages that must still go alone
+  private int hangUps; // since the remote broker last accepted a message
+  private int wary; // how many more messages must be sent one at a time
 
-  // Of the bridge's thread, for the next connection.
+  // State for the next connection, used by the bridge's thread.
   boolean looksFar;
   boolean hasSentRetained;
 
@@ -39,9 +40,9 @@ final class BrokerQuirks {
     this.bridge = bridge;
   }
 
-  /// @param culprit what was alone on its way; null: it is not known
-  /// @param unanswered messages
-  /// @return whether to connect again at once
+  /// @param culprit the only item that was in flight, or null if the cause is unknown
+  /// @param unanswered the number of unacknowledged messages
+  /// @return whether to reconnect immediately
   synchronized boolean onHangUp(@Nullable Suspect culprit, int unanswered) {
     if (strikes.size() + lastTries.size() > SUSPECTS_MAX) {
       forget();
@@ -54,7 +55,7 @@ final class BrokerQuirks {
           bridge,
           culprit);
       if (culprit.equals(Suspect.QOS_2)) {
-        strikes.remove(Suspect.RETAIN); // it was suspected first, perhaps wrongly
+        strikes.remove(Suspect.RETAIN); // the retain flag was suspected first, perhaps wrongly
       }
     }
     return ++hangUps <= QUICK_RETURNS_MAX;
@@ -86,7 +87,7 @@ final class BrokerQuirks {
     return strikes.isEmpty() && lastTries.isEmpty();
   }
 
-  /// A later message was taken, so the next refusal of this one is final.
+  /// Records that a later message was accepted, so the next refusal of the given message is final.
   synchronized void allowLastTry(Suspect message) {
     lastTries.add(message);
   }
@@ -100,7 +101,7 @@ final class BrokerQuirks {
     lastTries.remove(suspect);
   }
 
-  /// A broker that was down may come back with other settings.
+  /// Forgets everything, because a broker that was down may come back with different settings.
   synchronized void forget() {
     strikes.clear();
     proven.clear();

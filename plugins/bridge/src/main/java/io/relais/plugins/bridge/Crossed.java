@@ -11,10 +11,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 
-/// What has crossed in one direction since the bridge has connected, until both brokers have caught
-/// up.
+/// Tracks the messages that a bridge forwards in one direction, from the time it connects until
+/// both brokers have caught up.
 ///
-/// Owner: its lock. Limits: remembers [#TOPICS_MAX] retained topics, as checksums.
+/// Owner: its lock. Limits: remembers at most [#TOPICS_MAX] retained topics, as checksums.
 final class Crossed {
   private static final int TOPICS_MAX = 200_000;
 
@@ -22,17 +22,17 @@ final class Crossed {
   private final Clock clock;
   private boolean isOver;
   private boolean dropsRepeats;
-  private long stored; // messages of QoS 1 and 2
+  private long stored; // number of forwarded QoS 1 and 2 messages
   private long lastNanos;
-  private long freshNanos; // of the last topic that was new
+  private long freshNanos; // when a retained topic was last seen for the first time
 
   Crossed(Clock clock) {
     this.clock = clock;
     restart();
   }
 
-  /// @param topic as it is at the other broker
-  /// @return false for a retained message that was fetched again, and has crossed already
+  /// @param topic the topic name on the remote broker
+  /// @return false for a retained message that was fetched again and has already been forwarded
   synchronized boolean add(String topic, Packet.Publish message) {
     if (isOver) {
       return true;
@@ -57,10 +57,10 @@ final class Crossed {
     return crc.getValue() << 32 | Integer.toUnsignedLong(Arrays.hashCode(bytes));
   }
 
-  /// Whether the sender's backlog and its retained messages have crossed. New messages may keep
-  /// coming.
+  /// Whether the sender's backlog and retained messages have been forwarded. New messages may keep
+  /// arriving.
   ///
-  /// @param backlog how many messages were waiting. Some may have expired
+  /// @param backlog how many messages were queued. Some may have expired
   /// @param isIdle whether the sender is free to send more
   synchronized boolean hasCaughtUp(long backlog, boolean isIdle, long quietMillis) {
     long now = clock.nanos();
@@ -71,7 +71,7 @@ final class Crossed {
     return stored >= backlog ? now - freshNanos > quiet : isIdle && now - lastNanos > 4 * quiet;
   }
 
-  /// More retained messages are about to come.
+  /// Restarts the quiet period, because more retained messages are about to arrive.
   synchronized void restart() {
     lastNanos = clock.nanos();
     freshNanos = lastNanos;

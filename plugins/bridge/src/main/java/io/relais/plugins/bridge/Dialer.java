@@ -27,11 +27,12 @@ import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Connects to the other broker. If that refuses the CONNECT, this tries plainer ones: with a will
-/// that is not retained, without a will, in MQTT 3.1.1, and without the bridge bit.
+/// Connects to the remote broker. If the broker refuses the CONNECT, this class falls back to
+/// simpler variants: with a non-retained will, without a will, with MQTT 3.1.1, and without the
+/// bridge bit.
 ///
-/// @param wanted the CONNECT that the settings ask for
-/// @param logs whether to say that it has fallen back
+/// @param wanted the CONNECT that the settings specify
+/// @param logs whether to log a fallback
 record Dialer(
     Bridge bridge,
     Packet.Connect wanted,
@@ -41,10 +42,10 @@ record Dialer(
     boolean logs) {
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
 
-  /// @param connect what the broker has accepted
+  /// @param connect the CONNECT that the broker accepted
   record Line(MqttLink link, Packet.Connect connect, boolean hadSession) {}
 
-  /// Tries the addresses in their order.
+  /// Tries the addresses in order.
   Line dial() throws IOException, InterruptedException {
     IOException first = null;
     for (ServerUrl.Address address : bridge.remote().url().addresses()) {
@@ -62,7 +63,8 @@ record Dialer(
     if (isWanted(first.connect)) {
       return first;
     }
-    // A broker behind a proxy may just have been starting, so ask again now that it answers.
+    // A broker behind a proxy may just have been starting, so try the preferred CONNECT again now
+    // that the broker responds.
     try (MqttLink trial = first.link) {
       trial.listen(unused -> {});
       trial.disconnect();

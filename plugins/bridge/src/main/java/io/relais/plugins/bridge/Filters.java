@@ -18,19 +18,22 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The subscriptions of a bridge at one of its brokers.
+/// The subscriptions of a bridge on one of its two brokers.
 ///
-/// Owner: the thread of the bridge.
+/// Owner: the bridge's thread.
 final class Filters {
-  // When a subscription gets the retained messages. In MQTT 3, it always does.
+  // Retain handling: whether a subscription receives the retained messages. In MQTT 3, it always
+  // does.
   static final int ALWAYS = 0;
   static final int NEVER = 2;
 
-  /// The packet ID of requests. Messages bring their own IDs, and reach this one last.
+  /// The packet ID of SUBSCRIBE and UNSUBSCRIBE requests. Forwarded messages keep their own IDs,
+  /// which reach this value last.
   private static final int REQUEST_ID = 65_535;
 
   interface Asker {
-    /// @return null if the broker would close the connection
+    /// @return the response, or null if the request was not sent because the broker would close the
+    ///   connection
     @Nullable Packet ask(Suspect suspect, Packet request) throws IOException, InterruptedException;
   }
 
@@ -44,10 +47,11 @@ final class Filters {
     this.asker = requester;
   }
 
-  /// In MQTT 5, Mosquitto sends a copy for each subscription that matches. So this leaves out a
-  /// filter that another one covers, unless that is refused.
+  /// Subscribes to the filters, except those that another filter covers, because in MQTT 5
+  /// Mosquitto sends one copy per matching subscription. A refused filter does not count as
+  /// covering.
   ///
-  /// @param now which of them to subscribe to in this call
+  /// @param now selects the filters to subscribe to in this call
   void subscribeUncovered(
       List<TopicMap> all, Predicate<TopicMap> now, ToIntFunction<TopicMap> retained)
       throws IOException, InterruptedException {
@@ -82,8 +86,8 @@ final class Filters {
     ask(map, List.of(option(map, map.qos(), retained)));
   }
 
-  /// Gets the retained messages at QoS 0, for which Mosquitto needs no room in its queue. The same
-  /// packet restores the QoS. [MQTT-3.8.4-5]
+  /// Fetches the retained messages at QoS 0, for which Mosquitto needs no room in its queue. The
+  /// same SUBSCRIBE packet restores the original QoS. [MQTT-3.8.4-5]
   void fetchAtQos0(TopicMap map) throws IOException, InterruptedException {
     ask(map, List.of(option(map, 0, ALWAYS), option(map, map.qos(), NEVER)));
   }
@@ -142,7 +146,7 @@ final class Filters {
     return List.copyOf(granted);
   }
 
-  /// Why a filter is refused; null: none is.
+  /// Returns why the first refused filter was refused, or null if no filter is refused.
   @Nullable String problem() {
     return refused.values().stream().findFirst().orElse(null);
   }

@@ -6,31 +6,31 @@ import io.relais.protocol.Properties;
 import io.relais.protocol.ReasonCode;
 import org.jspecify.annotations.Nullable;
 
-/// The messages of one direction of a bridge, from their arrival until their sender has its
-/// acknowledgement.
+/// Handles the messages in one direction of a bridge, from their arrival until they are
+/// acknowledged to their sender.
 interface Flow {
-  /// Takes a message that has its new topic.
+  /// Accepts a message whose topic has already been mapped.
   void offer(Packet.Publish message) throws InterruptedException;
 
-  /// Acknowledges a message that does not cross.
+  /// Acknowledges a message without forwarding it.
   void dismiss(int qos, int packetId) throws InterruptedException;
 
   void onAnswer(int packetId, ReasonCode reason, Properties properties);
 
-  /// Passes PUBREL on.
+  /// Forwards a PUBREL to the receiver.
   void onRelease(int packetId);
 
-  /// Passes PUBCOMP back.
+  /// Forwards a PUBCOMP to the sender.
   void onComplete(int packetId);
 
-  /// Does what is due.
+  /// Runs the periodic work that is due.
   ///
-  /// @param timeoutMillis a message is repeated only on a new connection. So the link fails if an
-  ///   answer takes longer
-  /// @return why messages wait; null: they do not
+  /// @param timeoutMillis the acknowledgement timeout. The link fails when it expires, because a
+  ///   message is resent only on a new connection
+  /// @return why messages are delayed, or null if they are not
   @Nullable String tick(long timeoutMillis);
 
-  /// Whether no answer is awaited.
+  /// Whether no acknowledgement is outstanding.
   boolean isIdle();
 
   static Packet acknowledgement(int qos, int packetId) {

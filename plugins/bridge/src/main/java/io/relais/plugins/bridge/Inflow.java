@@ -11,18 +11,18 @@ import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The messages that come from the other broker.
+/// Handles the messages that arrive from the remote broker.
 ///
 /// Owner: its lock. Limits: a window of unacknowledged messages.
 final class Inflow implements Flow {
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// A message whose sender waits for the acknowledgement.
+  /// A message whose sender is waiting for the acknowledgement.
   private static final class Pending {
     final int qos;
-    Packet.@Nullable Publish message; // null: the receiver has answered
+    Packet.@Nullable Publish message; // null once the receiver has responded
     @Nullable String refusal;
-    long sentAs; // its number at the link; 0: it waits for a retry
+    long sentAs; // its sequence number on the link, or 0 while it waits for a retry
 
     Pending(int qos, Packet.@Nullable Publish message) {
       this.qos = qos;
@@ -37,7 +37,8 @@ final class Inflow implements Flow {
   private final SequencedMap<Integer, Pending> pending = new LinkedHashMap<>();
   private final Clock clock;
   private long retriedNanos;
-  private long answeredNanos; // or when the first of the pending messages came
+  // time of the last response, or when the first pending message arrived
+  private long answeredNanos;
 
   Inflow(MqttLink from, MqttLink to, int window, ConnectorThread thread, Clock clock) {
     this.clock = clock;
@@ -92,10 +93,10 @@ final class Inflow implements Flow {
   public synchronized void onAnswer(int packetId, ReasonCode reason, Properties properties) {
     Pending entry = pending.get(packetId);
     if (entry == null || entry.message == null) {
-      return; // some brokers repeat PUBREC after a reconnect
+      return; // some brokers resend PUBREC after a reconnect
     }
     if (!to.hasLeft(entry.sentAs)) {
-      return; // or else a broker that never reads could fill the memory with unsent messages
+      return; // otherwise, a broker that never reads could fill the memory with unsent messages
     }
     answeredNanos = clock.nanos();
     if (reason == ReasonCode.QUOTA_EXCEEDED) {
@@ -114,7 +115,7 @@ final class Inflow implements Flow {
     acknowledge();
   }
 
-  /// In the order of the messages. [MQTT-4.6.0-2]
+  /// Sends the acknowledgements in the order in which the messages arrived. [MQTT-4.6.0-2]
   private void acknowledge() {
     while (!pending.isEmpty() && pending.firstEntry().getValue().message == null) {
       Map.Entry<Integer, Pending> done = pending.pollFirstEntry();
@@ -123,7 +124,7 @@ final class Inflow implements Flow {
     }
   }
 
-  /// Once a second, sends the messages again for which the receiver had no room.
+  /// Once per second, resends the messages for which the receiver had no room.
   @Override
   public synchronized @Nullable String tick(long timeoutMillis) {
     if (!pending.isEmpty()

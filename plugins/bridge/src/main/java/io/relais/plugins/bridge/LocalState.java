@@ -11,15 +11,16 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Retains on this broker whether a bridge is connected, where mosquitto does.
+/// Publishes a bridge's connection state as a retained message on this broker, on the same topic as
+/// Mosquitto does.
 final class LocalState {
   private static final Logger LOG = LoggerFactory.getLogger(LocalState.class);
   private static final long TIMEOUT_SECONDS = 2;
 
   private LocalState() {}
 
-  /// Does nothing if that is known already, or if another node runs the bridge by now. A store that
-  /// is slow or full must not stop the bridge.
+  /// Publishes the state, unless it is already retained or another node now runs the bridge.
+  /// Failures are only logged, because a slow or full store must not stop the bridge.
   static void tell(Bridge bridge, ConnectorThread thread, boolean isConnected)
       throws InterruptedException {
     Administration broker = thread.broker().administration();

@@ -33,11 +33,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The connection of a bridge to one of its two brokers.
+/// A bridge's connection to one of its two brokers.
 ///
-/// Owner: one thread reads. Any thread may send, which never waits: a thread of the link writes.
-/// Two brokers could otherwise wait for each other to read. Limits: [#UNSENT_PACKETS_MAX]; senders
-/// of messages also keep to a window or call [#awaitRoom].
+/// Owner: one thread reads. Any thread may send. Sending never blocks, because the link has its own
+/// writer thread; otherwise, two brokers could deadlock, each waiting for the other to read.
+/// Limits: [#UNSENT_PACKETS_MAX] queued packets. Callers that send messages must also respect a
+/// window or call [#awaitRoom].
 final class MqttLink implements Link, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MqttLink.class);
   private static final int UNSENT_PACKETS_MAX = 200_000;
@@ -57,8 +58,9 @@ final class MqttLink implements Link, AutoCloseable {
   private final BlockingQueue<Packet> answers = new ArrayBlockingQueue<>(1);
   private DataInputStream in = new DataInputStream(InputStream.nullInputStream());
   private Packet.Connack connack = new Packet.Connack(false, ReasonCode.SUCCESS, Properties.NONE);
-  private long queuedPackets; // under the lock
-  private final AtomicLong takenPackets = new AtomicLong(); // by the writer
+  private long queuedPackets; // guarded by the lock
+  // packets that the writer thread has taken from the queue
+  private final AtomicLong takenPackets = new AtomicLong();
   private @Nullable Thread writer;
   private @Nullable Thread reader;
   private volatile @Nullable IOException failure;
@@ -66,7 +68,7 @@ final class MqttLink implements Link, AutoCloseable {
   private volatile boolean hasHungUp;
   private final AtomicLong pongs = new AtomicLong();
 
-  /// The broker has refused or ended the connection.
+  /// Thrown when the broker has refused or closed the connection.
   static final class HangUp extends IOException {
     final @Nullable ReasonCode reason;
 
@@ -76,16 +78,16 @@ final class MqttLink implements Link, AutoCloseable {
     }
   }
 
-  /// Takes the packets that concern messages.
+  /// Receives PUBLISH packets and the packets that acknowledge them.
   interface Receiver {
     void accept(Packet packet) throws InterruptedException;
 
-    /// Takes a PUBLISH that breaks the standard. Mosquitto passes those on from any client, and
-    /// sends them again at each connection until they are acknowledged.
+    /// Receives a PUBLISH that violates the standard. Mosquitto forwards such packets from any
+    /// client, and resends them on every connection until they are acknowledged.
     default void onInvalid(int qos, int packetId, String reason) throws InterruptedException {}
   }
 
-  /// Only the QoS and the packet ID of this PUBLISH are valid.
+  /// Thrown for a malformed PUBLISH whose QoS and packet ID are still valid.
   private static final class InvalidMessageException extends IOException {
     final int qos;
     final int packetId;
@@ -97,8 +99,9 @@ final class MqttLink implements Link, AutoCloseable {
     }
   }
 
-  /// @param name of the broker, for errors
-  /// @param packetBytesMax a larger PUBLISH is cut off, so that its receiver can reject it
+  /// @param name the broker's name, for error messages
+  /// @param packetBytesMax the size at which an incoming PUBLISH is truncated, so that its receiver
+  ///   can reject it
   MqttLink(String name, Wire wire, ProtocolVersion version, int packetBytesMax, Clock clock) {
     this.clock = clock;
     this.name = name;
@@ -188,7 +191,8 @@ final class MqttLink implements Link, AutoCloseable {
         start(
             "reads",
             () -> {
-              while (failure == null || hasHungUp) { // answers can still be unread
+              // after a hang-up, responses may still be unread
+              while (failure == null || hasHungUp) {
                 try {
                   pass(read(), receiver);
                 } catch (InvalidMessageException e) {
@@ -268,14 +272,14 @@ final class MqttLink implements Link, AutoCloseable {
     int type = bytes[0] >> 4 & 15;
     if (type == PacketType.CONNACK.number()
         && bytes.length >= body + 2
-        && bytes[body + 1] == 1) { // in the words of MQTT 3
+        && bytes[body + 1] == 1) { // MQTT 3's return code for an unsupported version
       return new Packet.Connack(false, ReasonCode.UNSUPPORTED_PROTOCOL_VERSION, Properties.NONE);
     }
     if ((type == PacketType.PUBACK.number() || type == PacketType.PUBREC.number())
         && bytes.length > body + 2
         && bytes[body + 2] < 0) {
-      // Mosquitto refuses large messages with a code that the standard does not allow here. Such a
-      // message would block the bridge forever.
+      // Mosquitto refuses large messages with a reason code that the standard does not allow here.
+      // Accept that code, or the message would block the bridge forever.
       ReasonCode reason = ReasonCode.of(bytes[body + 2] & 0xFF);
       if (reason != null && !reason.mayStandIn(PacketType.PUBACK)) {
         return new Packet.Puback(unsignedShort(bytes, body), reason, Properties.NONE);
@@ -295,19 +299,19 @@ final class MqttLink implements Link, AutoCloseable {
     }
   }
 
-  /// @return 0 if the packet ends before it
+  /// @return the value, or 0 if it lies beyond the end of the packet
   private static int unsignedShort(byte[] bytes, int at) {
     return at + 2 > bytes.length ? 0 : Short.toUnsignedInt(ByteBuffer.wrap(bytes).getShort(at));
   }
 
-  /// The answer to SUBSCRIBE or UNSUBSCRIBE; null: it has not come in this time.
+  /// Waits for the response to a SUBSCRIBE or UNSUBSCRIBE. Returns null on timeout.
   @Nullable Packet answer(long millis) throws InterruptedException {
     return answers.poll(millis, TimeUnit.MILLISECONDS);
   }
 
   // ---- writing
 
-  /// @return its number for [#hasLeft]
+  /// @return the packet's sequence number, for [#hasLeft]
   @Override
   public long send(Packet packet) {
     return queue(encode(packet));
@@ -321,14 +325,15 @@ final class MqttLink implements Link, AutoCloseable {
     return ++queuedPackets;
   }
 
-  /// Whether the writer has begun with a packet. Before that, nobody can have read it.
+  /// Whether the writer has started to write the packet with this sequence number. Until then, the
+  /// broker cannot have read the packet.
   @Override
   public boolean hasLeft(long number) {
     return number <= takenPackets.get();
   }
 
-  /// Waits up to a second until a message fits. If that fails, it does not wait again until there
-  /// was room.
+  /// Waits up to one second for room in the send queue. After a timeout, later calls return
+  /// immediately until there is room again.
   @Override
   public boolean awaitRoom() throws InterruptedException {
     jammed = !awaitUnsent(ROOM_BYTES, jammed ? 0 : 1_000);
@@ -348,7 +353,8 @@ final class MqttLink implements Link, AutoCloseable {
     return bytes;
   }
 
-  /// Pings even while it writes, because messages of QoS 0 get no answer.
+  /// Writes the queued packets. Also sends pings while busy, because QoS 0 messages get no
+  /// response.
   private void write(OutputStream out, long pingNanos) throws IOException, InterruptedException {
     long dueNanos = clock.nanos() + pingNanos;
     while (failure == null) {
@@ -369,9 +375,9 @@ final class MqttLink implements Link, AutoCloseable {
     }
   }
 
-  // ---- the end
+  // ---- closing
 
-  /// Only the first reason counts.
+  /// Marks the link as failed. Only the first reason is kept.
   @Override
   public synchronized void fail(String reason) {
     if (failure == null) {
@@ -386,8 +392,8 @@ final class MqttLink implements Link, AutoCloseable {
     }
   }
 
-  /// Whether the broker may have ended the connection because of something that it was sent. If so,
-  /// this waits for its last answers.
+  /// Whether the broker may have closed the connection because of something that it was sent. If
+  /// so, this method waits for the broker's last responses to be read.
   boolean hasHungUp() throws InterruptedException {
     if (hasHungUp && reader != null) {
       reader.join(1_000);
@@ -406,7 +412,7 @@ final class MqttLink implements Link, AutoCloseable {
     }
   }
 
-  /// Sends DISCONNECT, and gives the broker a second to read what came before it.
+  /// Sends DISCONNECT, and gives the broker one second to read the preceding packets.
   void disconnect() throws InterruptedException {
     send(new Packet.Disconnect(ReasonCode.SUCCESS, Properties.NONE));
     if (reader != null) {

@@ -32,15 +32,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The messages that go to the other broker. A [DeliveryMachine] decides which is next, and which
-/// is dropped. Until then a message stays in the local session. This adds what is special to MQTT:
-/// the window, QoS 0 and 2, and brokers that refuse by closing the connection.
+/// Handles the messages that go to the remote broker. A [DeliveryMachine] decides which message is
+/// sent next and which is dropped. A message stays in the local session until it is delivered or
+/// dropped. This class adds the MQTT specifics: the window, QoS 0 and 2, and brokers that refuse a
+/// message by closing the connection.
 ///
-/// This node takes acknowledgements in any order, so a message that has crossed behind a held one
-/// is not sent again.
+/// This node accepts acknowledgements in any order, so a message that was forwarded while an
+/// earlier one is held back is not sent again.
 ///
-/// Owner: its lock. Limits: a window of unanswered messages. Behind refused ones, [#FAR_MESSAGES]
-/// and [#BYTES_MAX].
+/// Owner: its lock. Limits: a window of unacknowledged messages. While it looks past refused
+/// messages, it holds up to [#FAR_MESSAGES] messages and [#BYTES_MAX].
 final class Outflow implements Flow {
   static final int FAR_MESSAGES = 30_000;
 
@@ -48,10 +49,10 @@ final class Outflow implements Flow {
   private static final long QOS_0_BYTES_MAX = 4 << 20;
   private static final Duration RETRY = Duration.ofSeconds(1);
 
-  /// For a message that costs the connection.
+  /// The retry interval for a message that makes the remote broker close the connection.
   private static final Duration HANG_UP_RETRY = Duration.ofSeconds(30);
 
-  /// A broker closes the connection within this time, if it does so because of a message.
+  /// If a broker closes the connection because of a message, it does so within this time.
   static final long REACTION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final Set<ReasonCode> PASSING =
@@ -61,7 +62,7 @@ final class Outflow implements Flow {
           ReasonCode.SERVER_BUSY,
           ReasonCode.MESSAGE_RATE_TOO_HIGH);
 
-  /// Is told what becomes of each message.
+  /// The callbacks that are notified of each message's outcome.
   record Counters(
       Runnable sent,
       BiConsumer<Packet.Publish, String> rejected,
@@ -81,8 +82,8 @@ final class Outflow implements Flow {
     final Suspect id;
     final int bytes;
     Packet.Publish sent;
-    long sentAs; // its number at the link
-    boolean isOutdated; // a later retained message of its topic has crossed
+    long sentAs; // its sequence number on the link
+    boolean isOutdated; // a later retained message on the same topic has been forwarded
     @Nullable String refusal;
 
     Pending(Packet.Publish message) {
@@ -109,9 +110,11 @@ final class Outflow implements Flow {
   private final DeliveryMachine delivery;
   private final @Nullable TokenBucket rate;
   private final Interval hangUpRetry;
-  private final TreeMap<Long, Pending> waiting = new TreeMap<>(); // by number, also if unanswered
+  // by number; includes the messages in flight
+  private final TreeMap<Long, Pending> waiting = new TreeMap<>();
   private final SequencedMap<Integer, Action.Send> unanswered = new LinkedHashMap<>();
-  private final Set<Integer> uncompleted = new HashSet<>(); // of QoS 2; they count for the window
+  // QoS 2 packet IDs awaiting PUBCOMP; they count toward the window
+  private final Set<Integer> uncompleted = new HashSet<>();
   private final ArrayDeque<Pending> atMostOnce = new ArrayDeque<>();
   private long numbers;
   private long bytes;
@@ -119,9 +122,9 @@ final class Outflow implements Flow {
   private int largestTaken;
   private boolean isPaused = true;
   private boolean hasOverflown;
-  private boolean isAlone; // the unanswered message
+  private boolean isAlone; // the message in flight must remain the only one
   private long answeredNanos;
-  private @Nullable Pending untested; // of QoS 0, with the first retain flag
+  private @Nullable Pending untested; // the QoS 0 message that first tried the retain flag
   private long untestedNanos;
 
   Outflow(Link from, Link to, Bridge bridge, int window, BrokerQuirks quirks, Counters counters) {
@@ -163,7 +166,7 @@ final class Outflow implements Flow {
 
   private synchronized void add(Packet.Publish message) {
     hasOverflown |= looksFar && bytes > BYTES_MAX;
-    if (!hasOverflown) { // else it comes again on the next connection
+    if (!hasOverflown) { // otherwise, the local session resends it on the next connection
       var pending = new Pending(message);
       bytes += pending.bytes;
       waiting.put(numbers++, pending);
@@ -258,7 +261,8 @@ final class Outflow implements Flow {
     return requireNonNull(waiting.get(attempt.from()));
   }
 
-  /// A broker of MQTT 5 says in its CONNACK what it has.
+  /// Whether the broker's support for a feature is still unknown. An MQTT 5 broker announces its
+  /// features in its CONNACK.
   private boolean isUntested(Suspect feature) {
     return !to.version().isV5() && !quirks.isProven(feature);
   }
@@ -297,12 +301,13 @@ final class Outflow implements Flow {
     pending.sentAs = to.send(pending.sent);
   }
 
-  // ---- answers
+  // ---- acknowledgements
 
   @Override
   public synchronized void onAnswer(int packetId, ReasonCode reason, Properties properties) {
     Action.Send attempt = unanswered.get(packetId);
-    // Some brokers repeat PUBREC after a reconnect. One that never reads must not fill the memory.
+    // Some brokers resend PUBREC after a reconnect. Also ignore acks for unsent messages, or a
+    // broker that never reads could fill the memory.
     if (attempt == null || !to.hasLeft(pending(attempt).sentAs)) {
       return;
     }
@@ -389,14 +394,16 @@ final class Outflow implements Flow {
     pump();
   }
 
-  /// The other broker has closed the connection.
+  /// Called when the remote broker has closed the connection.
   ///
-  /// @param request what else was alone on its way
-  /// @return whether to connect again at once
+  /// @param request the request, other than a message, that was in flight, or null if there was
+  ///   none
+  /// @return whether to reconnect immediately
   synchronized boolean onHangUp(@Nullable Suspect request) {
     isPaused = true;
     if (untested != null) {
-      quirks.hasSentRetained = false; // they must cross again, to test the flag
+      // retained messages must be sent again, to test the retain flag
+      quirks.hasSentRetained = false;
       return quirks.onHangUp(Suspect.RETAIN, unanswered.size());
     }
     if (unanswered.size() != 1 || request != null) {
@@ -411,7 +418,7 @@ final class Outflow implements Flow {
       return quirks.onHangUp(null, 1);
     }
     boolean reconnectsNow = quirks.onHangUp(requireNonNullElse(newFeature(pending), pending.id), 1);
-    if (quirks.refuses(pending.id)) { // so doing without them has not helped
+    if (quirks.refuses(pending.id)) { // so doing without the retain flag and QoS 2 has not helped
       if (pending.message.retain()) {
         quirks.forget(Suspect.RETAIN);
       }
@@ -422,7 +429,7 @@ final class Outflow implements Flow {
     return reconnectsNow;
   }
 
-  // ---- for the thread of the bridge
+  // ---- called from the bridge's thread
 
   @Override
   public synchronized @Nullable String tick(long timeoutMillis) {
@@ -452,7 +459,8 @@ final class Outflow implements Flow {
     return first.refusal + "; its topic is " + Remote.oneLine(first.message.topic());
   }
 
-  /// The oldest message, if it is refused or its answer is overdue.
+  /// Returns the oldest message if it was refused or its acknowledgement is overdue, and otherwise
+  /// null.
   private @Nullable Pending blocker() {
     if (waiting.isEmpty()) {
       return null;
@@ -465,7 +473,7 @@ final class Outflow implements Flow {
     return isRefused || isOverdue ? first : null;
   }
 
-  /// Whether the local connection must hand over more messages at once, or fewer.
+  /// Whether the local connection must switch between the normal and the large receive window.
   synchronized boolean needsOtherWindow() {
     if (looksFar) {
       return hasOverflown && waiting.isEmpty();
@@ -485,7 +493,7 @@ final class Outflow implements Flow {
     return unanswered.isEmpty();
   }
 
-  /// Whether everything that has arrived was sent, and more may come.
+  /// Whether every message that has arrived was sent, and the window has room for more.
   synchronized boolean hasRoom() {
     return !(delivery.next() instanceof Action.Send)
         && (waiting.isEmpty() || waiting.lastEntry().getValue().wasTried())

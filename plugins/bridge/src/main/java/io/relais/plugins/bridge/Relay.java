@@ -8,14 +8,15 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// One direction of a bridge. A message keeps its packet ID, and its sender gets the
-/// acknowledgement only when the receiver has sent it. So the sessions at the two brokers hold all
-/// the state, also that of QoS 2, and the bridge can end at any moment.
+/// One direction of a bridge. A message keeps its packet ID, and is acknowledged to its sender only
+/// after the receiver has acknowledged it. The sessions on the two brokers therefore hold all the
+/// state, including the QoS 2 state, and the bridge can stop at any moment.
 ///
 /// Owner: the thread that reads from the sender.
 final class Relay {
 
-  /// Says why the receiver would close the connection because of a message; null: it would not.
+  /// Returns why the receiver would close the connection because of a message, or null if it would
+  /// not.
   interface Check {
     @Nullable String problem(Packet.Publish message);
   }
@@ -28,7 +29,8 @@ final class Relay {
   private final ConnectorThread thread;
   private volatile boolean stopped;
 
-  /// @param isNew may say no only at QoS 0
+  /// @param isNew returns false for a duplicate that is not forwarded. It may do so only for QoS 0
+  ///   messages
   Relay(
       MqttLink from,
       List<TopicMap> maps,
@@ -44,8 +46,8 @@ final class Relay {
     this.thread = thread;
   }
 
-  /// Takes the packets of the broker that sends in this direction, and receives in the opposite
-  /// one.
+  /// Returns the packet handler for the broker that is the sender in this direction and the
+  /// receiver in the opposite direction.
   MqttLink.Receiver receiver(Flow opposite) {
     return new MqttLink.Receiver() {
       @Override
@@ -78,7 +80,7 @@ final class Relay {
 
   private void onPublish(Packet.Publish original) throws InterruptedException {
     if (stopped && original.qos() > 0) {
-      return; // its sender keeps it
+      return; // not acknowledged, so its sender keeps it
     }
 
     Packet.Publish message = mapped(original);
@@ -123,7 +125,7 @@ final class Relay {
                 .toList());
   }
 
-  /// Takes no more messages, but finishes those that are on their way.
+  /// Stops accepting messages, but completes the messages that are in flight.
   void stop() {
     stopped = true;
   }

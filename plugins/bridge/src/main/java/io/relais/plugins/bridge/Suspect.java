@@ -3,9 +3,10 @@ package io.relais.plugins.bridge;
 import io.relais.connectors.Remote;
 import io.relais.protocol.Packet;
 
-/// Something that may make the other broker close the connection. It is equal on each connection.
+/// A feature, request or message that may cause the remote broker to close the connection.
+/// Instances for the same item are equal across connections.
 ///
-/// @param topic of a message, or a filter
+/// @param topic the topic of a message, or the filter of a request
 record Suspect(Kind kind, String topic, int packetId) {
   static final Suspect RETAIN = new Suspect(Kind.RETAIN, "", 0);
   static final Suspect QOS_2 = new Suspect(Kind.QOS_2, "", 0);

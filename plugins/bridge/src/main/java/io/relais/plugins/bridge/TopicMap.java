@@ -3,11 +3,12 @@ package io.relais.plugins.bridge;
 import io.relais.protocol.Topics;
 import org.jspecify.annotations.Nullable;
 
-/// Which messages cross a bridge in one direction, and how their topics change.
+/// Defines which messages a bridge forwards in one direction, and how their topics are mapped.
 ///
-/// @param pattern follows the prefixes; empty: the prefixes are whole topics
-/// @param from the prefix at the broker that has the message
-/// @param to the prefix at the broker that gets it
+/// @param pattern the filter that follows the prefix. If it is empty, the prefixes are complete
+///   topics
+/// @param from the prefix on the source broker
+/// @param to the prefix on the destination broker
 public record TopicMap(String pattern, String from, String to, int qos) {
   public String filter() {
     return from + pattern;
@@ -17,7 +18,7 @@ public record TopicMap(String pattern, String from, String to, int qos) {
     return new TopicMap(pattern, to, from, qos);
   }
 
-  /// @return null if the map does not apply
+  /// @return the mapped topic, or null if this mapping does not apply
   @Nullable String apply(String topic) {
     if (!Topics.matches(filter(), topic)) {
       return null;
@@ -27,7 +28,8 @@ public record TopicMap(String pattern, String from, String to, int qos) {
         topic.startsWith(from)
             ? to + topic.substring(from.length())
             : to.substring(0, Math.max(0, to.length() - 1));
-    // Without its prefix, a topic could begin with `$`, and have a meaning for the other broker.
+    // After its prefix is removed, a topic could begin with `$` and have a special meaning for the
+    // destination broker.
     return mapped.startsWith("$") && !(to + pattern).startsWith("$") ? null : mapped;
   }
 }

@@ -23,12 +23,13 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/// MQTT in the binary messages of the JDK's WebSocket client.
+/// Carries MQTT in binary WebSocket messages, using the JDK's client.
 ///
-/// Owner: one thread reads, and one writes. Limits: one unread part of a message.
+/// Owner: one thread reads, and one thread writes. Limits: buffers at most one unread part of a
+/// message.
 final class WebSocketWire implements Wire, WebSocket.Listener {
   private final BlockingQueue<Optional<ByteBuffer>> parts =
-      new LinkedBlockingQueue<>(); // empty: the end
+      new LinkedBlockingQueue<>(); // an empty Optional marks the end of the stream
   private final HttpClient client;
   private final WebSocket socket;
   private volatile int timeoutMillis;
@@ -75,7 +76,7 @@ final class WebSocketWire implements Wire, WebSocket.Listener {
     parts.add(Optional.empty());
   }
 
-  /// @return null at the end
+  /// @return null at the end of the stream
   private @Nullable ByteBuffer nextPart() throws IOException {
     try {
       Optional<ByteBuffer> next = parts.poll(timeoutMillis, TimeUnit.MILLISECONDS);

@@ -6,16 +6,16 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
 
-/// The bytes to and from a broker. Closing it never waits.
+/// A byte stream to and from a broker. Closing it never blocks.
 interface Wire extends Closeable {
   InputStream input() throws IOException;
 
   OutputStream output() throws IOException;
 
-  /// After this time, a read throws [java.net.SocketTimeoutException].
+  /// Sets the read timeout, after which a read throws [java.net.SocketTimeoutException].
   void setTimeout(int millis) throws IOException;
 
-  /// @param transport `plain`, or TLS over it
+  /// @param transport either `plain` itself, or a TLS socket layered over it
   record Tcp(Socket plain, Socket transport) implements Wire {
     @Override
     public InputStream input() throws IOException {

@@ -31,8 +31,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The test plays the local session, the other broker, and the thread that connects them. Each
-/// message has a number as its topic. Negative ones are bad, unless a test says otherwise.
+/// Tests [Outflow] by simulating the local session, the remote broker, and the thread that connects
+/// them. The topic of each message is a number. The remote broker refuses negative numbers, unless
+/// a test says otherwise.
 class OutflowTest {
   private static final int WINDOW = 20;
 
@@ -92,7 +93,7 @@ class OutflowTest {
   private final BrokerQuirks quirks = new BrokerQuirks("b");
   private final FakeLink local = new FakeLink();
   private final FakeLink remote = new FakeLink();
-  private final TreeMap<Integer, Packet.Publish> session = new TreeMap<>(); // by packet ID
+  private final TreeMap<Integer, Packet.Publish> session = new TreeMap<>(); // keyed by packet ID
   private final Set<Integer> offered = new HashSet<>();
   private final List<Packet.Publish> taken = new ArrayList<>();
   private final List<Integer> rejected = new ArrayList<>();

@@ -43,14 +43,14 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The history in DuckDB, which is loaded only when it is needed.
+/// The history, stored in DuckDB. The DuckDB library is loaded only when it is needed.
 ///
-/// Owner: see [History]. Limits: [HistorySettings]. It stops writing before the disk is so full
-/// that the broker refuses messages.
+/// Owner: see [History]. Limits: [HistorySettings]. The history stops writing before the disk is so
+/// full that the broker refuses messages.
 public final class DuckHistory implements History, Corrections {
   private static final long SPARE_BYTES_MIN = 128 << 20;
 
-  /// @param retentions by rule
+  /// @param retentions the retention policies, by rule name
   private record Current(HistorySettings limits, Map<String, RetentionPolicy> retentions) {}
 
   private final HistoryFile file;
@@ -63,8 +63,8 @@ public final class DuckHistory implements History, Corrections {
   private volatile Current settings;
   private volatile Set<String> small = Set.of();
 
-  /// @param folder null: everything stays in memory
-  /// @param spareBytes how much more the disk can take
+  /// @param folder the history's folder, or null to keep everything in memory
+  /// @param spareBytes supplies the disk space that is still available
   public DuckHistory(
       @Nullable Path folder, HistorySettings limits, LongSupplier spareBytes, long heapBytes) {
     this(
@@ -333,7 +333,8 @@ public final class DuckHistory implements History, Corrections {
         });
   }
 
-  /// The follower tries again when this node has learned that the upgrade is finalized.
+  /// Returns the catalog, or fails if it still has the old format. The follower retries, and
+  /// succeeds once this node knows that the upgrade is finalized.
   private static Catalog currentFormat(Catalog catalog) throws SQLException {
     if (catalog.hasOldFormat) {
       throw new SQLException("The history accepts corrections only after the upgrade is finalized");
@@ -355,7 +356,7 @@ public final class DuckHistory implements History, Corrections {
 
   @Override
   public List<PendingDeletion> pendingDeletions() throws IOException {
-    // Usually this need not wait for the writer, which a backup can hold up for minutes.
+    // Avoid waiting for the writer if possible, because a backup can block it for minutes.
     Catalog catalog = file.current();
     Map<String, RetentionPolicy> retentions = settings.retentions;
     if (catalog == null
@@ -386,7 +387,8 @@ public final class DuckHistory implements History, Corrections {
     void apply(MeasurementWriter writer) throws SQLException;
   }
 
-  /// Gives all measurements the retention of their rules first, and counts again afterwards.
+  /// For each measurement, sets its rule's retention, applies the change, and then recounts the
+  /// pending deletions.
   private void changeRetention(RetentionChange change) throws IOException {
     if (!file.exists()) {
       return;
@@ -411,9 +413,9 @@ public final class DuckHistory implements History, Corrections {
     var unused = maintainOnce();
   }
 
-  /// Takes one turn of maintenance.
+  /// Runs one round of maintenance.
   ///
-  /// @return whether there is nothing more to do
+  /// @return true if there is nothing more to do
   boolean maintainOnce() throws IOException {
     if (!isUsed()) {
       return true;
@@ -422,7 +424,7 @@ public final class DuckHistory implements History, Corrections {
       return file.write(this::maintain);
     } catch (IOException e) {
       if (file.isOpen() && Failures.isUnreadableBlock(String.valueOf(e.getMessage()))) {
-        return false; // it has its own alarm, and new points can still be written
+        return false; // an unreadable block has its own alarm, and new points can still be written
       }
       throw e;
     }

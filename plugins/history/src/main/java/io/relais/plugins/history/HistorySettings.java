@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The section `telemetry.history`.
+/// The `telemetry.history` section of the configuration.
 public record HistorySettings(
     @Key(
             value =

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// No mistake, wrong clock or power cut may cost three years of readings.
+/// Tests that no operator mistake, wrong clock or power cut can destroy three years of readings.
 @Tag("modules")
 class AccidentsTest {
   private static final int DAYS = 1_095;
@@ -159,9 +159,10 @@ class AccidentsTest {
     assertThat(meter.history.knownPendingDeletions()).isEmpty();
   }
 
-  /// Two more points, each in a transaction of its own, are only in the write-ahead log.
+  /// Writes two more points in separate transactions, and cuts the power while both are only in the
+  /// write-ahead log.
   ///
-  /// @return the size of the log after the first one
+  /// @return the size of the log after the first point, in bytes
   private int cutPowerAfterTwoPoints() throws IOException {
     meter.restart();
     meter.write(START, 0, 1);
@@ -256,7 +257,8 @@ class AccidentsTest {
 
     byte[] head = Files.readAllBytes(meter.file());
 
-    // Another format needs a decision, and a line under Upgrading in the changelog.
+    // Changing the storage format requires a decision record and an entry under Upgrading in the
+    // changelog.
     assertThat(ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN).getLong(4096 + 56))
         .as("the number of the storage version %s", Database.STORAGE_VERSION)
         .isEqualTo(69);

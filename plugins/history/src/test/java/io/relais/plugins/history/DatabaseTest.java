@@ -31,7 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A rule that is a database, with fields in columns and in maps.
+/// Tests the history of a rule that acts as a database, whose fields are stored partly in columns
+/// and partly in maps.
 class DatabaseTest {
   private static final long DAY = 86_400_000;
   private static final long START = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();
@@ -89,7 +90,8 @@ class DatabaseTest {
     for (int round = 0; round < 24; round++) {
       List<Point> points = new ArrayList<>();
       for (int i = 0; i < 40; i++) {
-        // Some are forecasts, and the table gets its maps after a few rounds.
+        // Some points are in the future. After a few rounds, there are enough fields that the table
+        // needs its maps.
         long millis = random.nextInt(12) * DAY / 4;
         String measurement = "m" + random.nextInt(3);
         Map<String, Point.Field> fields = new TreeMap<>();
@@ -143,7 +145,8 @@ class DatabaseTest {
     return field.integer() == null ? (Object) field.number() : (Object) field.integer();
   }
 
-  /// By measurement and time. It fails if two rows have the same.
+  /// Returns the stored field values, keyed by measurement and time. Fails if two rows have the
+  /// same key.
   private Map<List<Object>, Map<String, Object>> storedPoints() throws IOException {
     var result =
         history

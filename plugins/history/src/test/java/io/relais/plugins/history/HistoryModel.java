@@ -18,13 +18,17 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/// What a history should answer, computed from all single readings.
+/// A reference model of the history, which computes the expected query results from all individual
+/// readings.
 final class HistoryModel {
   static final long QUARTER = 15 * MINUTE;
 
   record CurveId(String site, String field) {}
 
-  /// @param isSummarized whether only the summary of its quarter of an hour is left
+  /// One reading in the model.
+  ///
+  /// @param isSummarized whether the history has only the summary of the reading's 15-minute
+  ///   interval left
   record Reading(double value, boolean isSummarized) {}
 
   record Keep(long points, long summaries) {
@@ -55,7 +59,7 @@ final class HistoryModel {
     return curves.computeIfAbsent(key, _ -> new TreeMap<>());
   }
 
-  /// The oldest time that is still accepted.
+  /// Returns the oldest timestamp that the history still accepts.
   long oldest(long now) {
     return now - applied.summaries;
   }
@@ -77,7 +81,10 @@ final class HistoryModel {
     applied = wanted;
   }
 
-  /// @param clock the time that the node believes, which is not later than the true one
+  /// Applies the retention to the readings.
+  ///
+  /// @param clock the time according to the node's clock, which is never later than the true time
+  ///   `now`
   void expire(long now, long clock) {
     if (now >= delayEnd) {
       applyRetention();
@@ -127,7 +134,7 @@ final class HistoryModel {
     curve(key).subMap(from, below).clear();
   }
 
-  /// The values by the starts of their steps.
+  /// Returns the expected result of a query, keyed by the start time of each step.
   Map<Long, Double> answer(CurveId key, Query query, long clock) {
     NavigableMap<Long, Reading> curve = curve(key);
     Map<Long, List<Long>> steps = new TreeMap<>();
@@ -166,7 +173,8 @@ final class HistoryModel {
     return Objects.requireNonNull(curve.get(time)).value;
   }
 
-  /// The start of the step that has a time, or of a later step.
+  /// Returns the start of the step that contains `time`, or of the step that is `later` steps after
+  /// that one.
   private static long stepAt(long time, int later, Query query) {
     ZoneId zone = Objects.requireNonNullElse(query.zone(), ZoneOffset.UTC);
     if (query.stepMillis() < DAY) {

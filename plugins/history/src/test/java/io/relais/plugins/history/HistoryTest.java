@@ -78,7 +78,7 @@ class HistoryTest {
     open();
   }
 
-  /// @param fields names and values in turn
+  /// @param fields alternating field names and values
   private static Point point(long millis, String site, Object... fields) {
     List<Point.Field> all = new ArrayList<>();
     for (int i = 0; i < fields.length; i += 2) {
@@ -408,7 +408,8 @@ class HistoryTest {
       assertThat(found).containsExactly(1.0, 2.0);
     }
     spare = 1 << 20;
-    for (int i = 0; i < 100; i++) { // often enough to meet a deadlock in the cancellation
+    // enough repetitions to hit a deadlock in the cancellation, if there is one
+    for (int i = 0; i < 100; i++) {
       assertThatThrownBy(() -> history.queries().export("FROM range(1000000000)", ExportFormat.CSV))
           .hasMessageContaining("export is larger");
     }
@@ -448,7 +449,7 @@ class HistoryTest {
       throw new IOException(e);
     }
     open();
-    offset += 5; // the gap is written after the points
+    offset += 5; // causes a gap, whose insert fails after the points have been written
     assertThatThrownBy(
             () -> write(IntStream.range(0, 5_000).mapToObj(i -> point(i, "b", "t", 2)).toList()))
         .isInstanceOf(IOException.class);

@@ -42,14 +42,14 @@ public final class MeterHistory implements AutoCloseable {
   /// The true time.
   long now = START;
 
-  /// How far the system clock is ahead of the true time.
+  /// How far the system clock is ahead of the true time, in milliseconds.
   long clockError;
 
   long offset;
   boolean isSmall;
   boolean keepsOldFormat;
 
-  /// How much time passes whenever the history looks at the steady clock.
+  /// The amount by which the monotonic clock advances each time the history reads it.
   long tick;
 
   private long steady;
@@ -93,7 +93,10 @@ public final class MeterHistory implements AutoCloseable {
         null);
   }
 
-  /// @param summaryMillis 0: summaries do not outlive their points
+  /// Changes the retention of the rule.
+  ///
+  /// @param summaryMillis the retention of summaries, or 0 if summaries expire together with their
+  ///   points
   public void setRetention(long pointMillis, long summaryMillis) {
     rule = rule(pointMillis, summaryMillis);
     history.change(SETTINGS, List.of(rule));
@@ -165,7 +168,7 @@ public final class MeterHistory implements AutoCloseable {
     return new Point(millis * 1_000_000, new TreeMap<>(Map.of("site", site)), fields);
   }
 
-  /// The next batch of the rule's stream.
+  /// Returns the next batch of the rule's stream, containing the given points.
   StreamBatch batch(List<Point> points) {
     long arrival = now + clockError;
     return new StreamBatch(NAME, 7, offset, ++offset, arrival, arrival, points, List.of());
@@ -175,7 +178,7 @@ public final class MeterHistory implements AutoCloseable {
     history.write(batch(points), (_, reason) -> rejected.add(reason));
   }
 
-  /// Writes readings of `kwh` at the site `home`, with equal distances.
+  /// Writes readings of `kwh` at the site `home`, at equal intervals.
   public void write(long firstMillis, long intervalMillis, double... values) throws IOException {
     List<Point> points = new ArrayList<>();
     for (double value : values) {

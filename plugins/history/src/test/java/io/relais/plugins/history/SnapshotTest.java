@@ -33,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A snapshot gives the same aggregates from points, cached summaries and lasting summaries.
+/// Tests that a snapshot gives the same aggregates from raw points, from cached summaries, and from
+/// the summaries that remain after the points have expired.
 class SnapshotTest {
   private static final long FIRST = START - 10 * HOUR;
   private static final long[] BUCKETS = {

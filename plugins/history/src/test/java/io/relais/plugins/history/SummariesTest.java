@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What summaries answer, what they cost, and how corrections change them.
+/// Tests which results summaries give, how much space they use, and how corrections change them.
 class SummariesTest {
   private final MeterHistory meter;
 
@@ -177,7 +177,7 @@ class SummariesTest {
     long bytes = Files.size(meter.file());
     meter.setRetention(DAY, 10 * YEAR);
     meter.history.applyRetention(NAME);
-    meter.tick = 200; // so that each turn has time for one step
+    meter.tick = 200; // leaves time for only one step in each maintenance run
 
     for (int turns = 0; turns < 2; turns++) {
       meter.history.maintain();

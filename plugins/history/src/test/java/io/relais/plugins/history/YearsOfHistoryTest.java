@@ -37,9 +37,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Runs years of random events in virtual time against a real file, and compares its answers with
-/// those of the [HistoryModel]. `-Drelais.seed=N` chooses the first seed, and `-Drelais.seeds=N`
-/// how many run. Odd seeds use the tables that small measurements share.
+/// Simulates years of random events in virtual time against a real database file, and compares the
+/// query results with those of the [HistoryModel]. `-Drelais.seed=N` sets the first seed, and
+/// `-Drelais.seeds=N` sets the number of seeds. Odd seeds use the tables that small measurements
+/// share.
 @Tag("modules")
 class YearsOfHistoryTest {
   private static final int EVENTS = 33;
@@ -123,7 +124,9 @@ class YearsOfHistoryTest {
     assertThat(meter.history.damaged()).isEmpty();
   }
 
-  /// @return a time at which the event has changed something
+  /// Applies an event to the history and the model.
+  ///
+  /// @return a timestamp at which the event changed the data
   private long happen(Event event) throws IOException {
     long touched = someTime();
     switch (event) {
@@ -147,7 +150,8 @@ class YearsOfHistoryTest {
     model.expire(meter.now, meter.now + Math.min(0, meter.clockError));
   }
 
-  /// Points that the model has already, and the history does not have yet.
+  /// Generates random readings and adds them to the model. Returns them as points, which the caller
+  /// must still write to the history.
   private List<Point> readings(long from, int count, long intervalMillis) {
     List<Point> points = new ArrayList<>();
     for (long time = from; time < from + count * intervalMillis; time += intervalMillis) {
@@ -178,7 +182,8 @@ class YearsOfHistoryTest {
                         || (time < meter.now - DAY && model.hasSummaryAt(key, time)));
   }
 
-  /// Readings arrive in two batches, with maintenance in between.
+  /// Writes `count` readings in two batches, with maintenance in between, and returns the start
+  /// time of the readings.
   private long record(int count, long intervalMillis) throws IOException {
     long from = meter.now;
     for (int part : List.of(count - 50, 50)) {
@@ -235,7 +240,8 @@ class YearsOfHistoryTest {
     meter.history.delete(NAME, deletion);
   }
 
-  /// Some changes are taken back in time, and some are applied at once.
+  /// Changes the retention. At random, the change is undone before it takes effect, applied
+  /// immediately, or followed by a restart.
   private void changeRetention() throws IOException {
     Keep before = retention;
     setRetention(any(RETENTIONS));
@@ -259,7 +265,8 @@ class YearsOfHistoryTest {
     pass(0);
   }
 
-  /// The power fails during a write. As its follower would, this repeats a batch that is missing.
+  /// Simulates a power failure during a write, and then resends the lost batch, as the history's
+  /// follower would.
   private long tearLog() throws IOException {
     meter.write(readings(meter.now, 20, 1_000));
     List<Point> last = readings(meter.now + MINUTE, 20, 1_000);
@@ -275,7 +282,8 @@ class YearsOfHistoryTest {
     assertThat(meter.history.offset(NAME, 7)).isEqualTo(--meter.offset);
     assertThat(meter.history.damages()).isEmpty();
     meter.write(last);
-    meter.history.trustClock(); // the time that it had stored may have been in the log
+    // the time that the history last stored may have been lost with the log
+    meter.history.trustClock();
     return meter.now;
   }
 
@@ -306,7 +314,7 @@ class YearsOfHistoryTest {
     setRetention(retention);
   }
 
-  /// The time of some reading, so that dense periods are chosen most often.
+  /// Returns the time of a random reading, so that dense periods are chosen most often.
   private long someTime() {
     List<Long> times = List.copyOf(model.curve(any(keys())).keySet());
     return times.isEmpty() ? meter.now - DAY : any(times);

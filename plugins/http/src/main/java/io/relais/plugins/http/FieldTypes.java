@@ -9,10 +9,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The types that the fields of a measurement have in InfluxDB, as far as its sink knows. A value
-/// that does not fit goes to a field with the suffix `_text` or `_number`.
+/// The InfluxDB types of a measurement's fields, as far as the sink knows them. A value that does
+/// not fit its field's type is written to a field with the suffix `_text` or `_number`.
 ///
-/// Owner: the thread of the sink. Limits: forgets everything beyond [#FIELDS_MAX].
+/// Owner: the sink's thread. Limits: forgets all types when it has more than [#FIELDS_MAX].
 final class FieldTypes {
   private static final int FIELDS_MAX = 2_000;
   private static final List<Pattern> CONFLICTS =
@@ -24,7 +24,8 @@ final class FieldTypes {
 
   private final Map<String, String> types = new HashMap<>();
 
-  /// Numbers take the fields whose type is not known, even if a text comes before them.
+  /// Assigns a numeric type to each field of unknown type that has a number in these points, even
+  /// if a string comes first.
   void expect(List<Point> points) {
     if (types.size() > FIELDS_MAX) {
       types.clear();
@@ -38,7 +39,7 @@ final class FieldTypes {
     }
   }
 
-  /// @return whether the error has told of a type that was not known
+  /// @return whether the error message revealed a field type that was not known
   boolean learn(String error) {
     for (Pattern pattern : CONFLICTS) {
       Matcher conflict = pattern.matcher(error);
@@ -49,7 +50,7 @@ final class FieldTypes {
     return false;
   }
 
-  /// The name and the value as they are sent.
+  /// Returns the field name and the value as they are sent.
   Map.Entry<String, String> fit(String name, Field field) {
     String value = written(field, types.getOrDefault(name, natural(field)));
     return value == null
@@ -68,7 +69,7 @@ final class FieldTypes {
   private static @Nullable String written(Field field, String type) {
     String text = field.text();
     if (text != null) {
-      // Some servers split the lines before they look at quotes.
+      // Encode newlines, because some servers split the lines before they parse quotes.
       return type.equals("string")
           ? '"' + text.replace("\n", "%0A").replace("\\", "\\\\").replace("\"", "\\\"") + '"'
           : null;

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that the sinks over HTTP share. Each declares `url` itself.
+/// The settings that the HTTP-based sinks share. Each sink declares `url` itself.
 public record HttpKeys(
     String url,
     @Key("User name for HTTP basic authentication or InfluxDB 1.") @Nullable String username,

@@ -30,9 +30,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Asks a web service about a topic.
+/// Queries a web service for a client's permissions on a topic.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread; calls may block.
 final class HttpPermissions implements PermissionSource {
   private static final int ANSWER_BYTES_MAX = 64 * 1024;
   private static final String FORM = "application/x-www-form-urlencoded";
@@ -83,7 +83,8 @@ final class HttpPermissions implements PermissionSource {
             settings.url(),
             name -> URLEncoder.encode(query.value(name), UTF_8).replace("+", "%20"));
     if (settings.url().contains("${") && DOT_SEGMENT.matcher(url).lookingAt()) {
-      return Decision.DENY; // a client called `..` would choose another endpoint of the service
+      // a client named `..` could otherwise select another endpoint of the service
+      return Decision.DENY;
     }
     Map<String, Object> fields = new LinkedHashMap<>();
     templates.forEach((name, template) -> fields.put(name, query.fill(template)));
@@ -113,7 +114,7 @@ final class HttpPermissions implements PermissionSource {
     for (HeaderKeys header : settings.headers()) {
       try {
         request.setHeader(header.name(), new Secret(header.value(), header.valueFile()).read());
-      } catch (IllegalArgumentException e) { // its message quotes the secret
+      } catch (IllegalArgumentException e) { // the exception's message would reveal the secret
         throw new IOException("the header " + header.name() + " contains invalid characters");
       }
     }
@@ -150,7 +151,8 @@ final class HttpPermissions implements PermissionSource {
         .collect(Collectors.joining("&"));
   }
 
-  /// EMQX accepts `result=allow` too. Without exactly one result, the body stays as it is.
+  /// Converts a form response such as `result=allow`, which EMQX also accepts, to JSON. The body is
+  /// returned unchanged unless it has exactly one result.
   private static String formAsJson(String body) {
     List<String> results =
         Stream.of(body.strip().split("&", -1)).filter(field -> field.startsWith(RESULT)).toList();

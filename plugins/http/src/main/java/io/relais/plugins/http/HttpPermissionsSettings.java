@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of a web service that is asked about each topic.
+/// The settings of a web service that Relais queries for the permissions on each topic.
 public record HttpPermissionsSettings(
     @Key(
             "URL of the service. Use `https`, or `http` for a service on this machine. The path and"

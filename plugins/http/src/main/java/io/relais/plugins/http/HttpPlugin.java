@@ -4,7 +4,8 @@ import io.relais.spi.Extension;
 import io.relais.spi.Plugin;
 import java.util.List;
 
-/// Sinks over HTTP: InfluxDB, and any service that takes JSON.
+/// The HTTP-based extensions: sinks for InfluxDB and for any service that accepts JSON, and a
+/// permission source.
 public final class HttpPlugin implements Plugin {
   @Override
   public String name() {

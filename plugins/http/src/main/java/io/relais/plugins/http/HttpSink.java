@@ -18,12 +18,12 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Posts points as JSON.
 ///
-/// Owner: the thread of its follower.
+/// Owner: its follower's thread.
 final class HttpSink implements Sink {
   private final URI url;
   private final HttpSender requests;
   private final Bisector<Point> bisector = Bisector.ofPoints(HttpSender.BODY_BYTES);
-  private boolean checked; // during this batch
+  private boolean checked; // the service was already checked during this batch
 
   HttpSink(Endpoint endpoint) {
     url = endpoint.url();
@@ -46,7 +46,8 @@ final class HttpSink implements Sink {
     return outcome;
   }
 
-  /// If a service refuses even an empty batch, the points are not at fault and must not be dropped.
+  /// Posts an empty batch, and throws if that fails. If the service refuses even an empty batch,
+  /// the points are not at fault and must not be dropped.
   void check(String measurement) throws IOException, InterruptedException {
     HttpSender.Response response = post(measurement, List.of());
     if (!response.isSuccess()) {

@@ -7,7 +7,7 @@ import io.relais.spi.Violations;
 import io.relais.spi.toolkit.Endpoint;
 import java.io.IOException;
 
-/// A service that takes batches of points as JSON.
+/// The settings of a sink for a service that accepts batches of points as JSON.
 public record HttpSinkSettings(
     @Key(
             value = "URL of the service. Use `https`, or `http` for a service on this machine.",

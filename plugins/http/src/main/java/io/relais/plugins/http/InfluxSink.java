@@ -26,26 +26,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Writes points to InfluxDB. A repeated point overwrites itself there.
+/// Writes points to InfluxDB, where a resent point simply overwrites the earlier copy.
 ///
 /// If a field has the wrong type, InfluxDB drops the whole point and stores the other points. The
-/// sink then learns that type, and sends the points again.
+/// sink then learns the field's type from the error, and resends the points.
 ///
-/// Owner: the thread of its follower. Limits: [#REPEATS_MAX], because an answer can name a single
-/// field.
+/// Owner: its follower's thread. Limits: up to [#REPEATS_MAX] resends, because a response may name
+/// only one field.
 final class InfluxSink implements Sink {
   private static final int REPEATS_MAX = 200;
   private static final int MEASUREMENTS_MAX = 10_000;
   private static final String MEASUREMENT_TAG = "_measurement"; // see Batch.isOfDatabase
 
-  /// Version 3 answers only once a second, so it gets larger requests.
+  /// InfluxDB 3 responds only once per second, so it is sent larger requests.
   private static final int BODY_BYTES_3 = 8_000_000;
 
   private static final String TEXT = "text/plain; charset=utf-8";
   private static final Pattern DROPPED =
       Pattern.compile(" dropped=([1-9]\\d{0,8})(?: for database: [^=]*)?$");
 
-  /// An answer that says how many points were dropped. The others are stored.
+  /// A partial write response, which says how many points were dropped. The other points were
+  /// stored.
   private record Partial(int dropped, boolean hasTaught, String message) {}
 
   private final InfluxSinkSettings destination;
@@ -54,7 +55,7 @@ final class InfluxSink implements Sink {
   private final String root;
   private final URI writeUrl;
   private final Map<String, FieldTypes> types = new HashMap<>(); // by measurement
-  private boolean checked; // during this batch
+  private boolean checked; // the server was already checked during this batch
 
   InfluxSink(InfluxSinkSettings destination) {
     this.destination = destination;
@@ -124,7 +125,7 @@ final class InfluxSink implements Sink {
           }
         }
         case Bisector.Refused refused -> {
-          // The fault of one measurement says nothing about the others.
+          // An error in one measurement says nothing about the other measurements.
           return refused.fault() == Bisector.Fault.EVERY_ITEM && byMeasurement.size() > 1
               ? new Bisector.Refused(refused.reason(), Bisector.Fault.SOME_ITEMS)
               : refused;
@@ -156,7 +157,7 @@ final class InfluxSink implements Sink {
             : new Bisector.Stored(partial.dropped(), reason);
       }
       if (repeats == REPEATS_MAX || !reasons.add(reason)) {
-        // In halves, because two shards can have different types.
+        // Let the bisector retry in halves, because a field can have different types in two shards.
         return new Bisector.Refused(reason, Bisector.Fault.SOME_ITEMS);
       }
     }
@@ -222,7 +223,8 @@ final class InfluxSink implements Sink {
     return refused;
   }
 
-  /// Writes no lines. If even that fails, the points are not at fault and must not be dropped.
+  /// Sends an empty write, and throws if that fails. In that case, the points are not at fault and
+  /// must not be dropped.
   void check() throws IOException, InterruptedException {
     HttpSender.Response response = post(new byte[0]);
     // Versions 2 and 3 can complain about the empty body after they have checked everything else.

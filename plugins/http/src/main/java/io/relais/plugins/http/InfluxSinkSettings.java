@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A database in InfluxDB.
+/// The settings of a sink that writes to an InfluxDB database.
 public record InfluxSinkSettings(
     @Key(
             value = "URL of the server. Use `https`, or `http` for a server on this machine.",
@@ -87,7 +87,7 @@ public record InfluxSinkSettings(
     return http.endpoint(version == 2 ? "Token" : "Bearer");
   }
 
-  /// The database, or in version 2 the bucket.
+  /// Returns the database name, or for version 2, the bucket name.
   String target() {
     return Objects.requireNonNull(version == 2 ? bucket : database);
   }

@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 
 /// Writes points in the line protocol of InfluxDB.
 final class Lines {
-  /// Names that already end in `_` match too, so that two names never become the same.
+  /// Matches reserved names, which get a `_` suffix. Names that already have such suffixes match
+  /// too, so that two different names never become the same.
   private static final Pattern RESERVED =
       Pattern.compile("(time|_time|_field|_measurement|_value|_start|_stop)_*");
 
@@ -37,7 +38,8 @@ final class Lines {
     return out.toString().getBytes(UTF_8);
   }
 
-  /// The name of a field in InfluxDB. Version 3 allows no field with the name of a tag.
+  /// Returns the name of a field in InfluxDB. Version 3 does not allow a field to have the same
+  /// name as a tag.
   static String name(Point point, Field field) {
     return key(point.tags().containsKey(field.name()) ? field.name() + "_field" : field.name());
   }
@@ -50,8 +52,9 @@ final class Lines {
     return reserved ? name + "_" : writable(name);
   }
 
-  /// The protocol has no escape for control characters, and the versions disagree about a backslash
-  /// before punctuation or at the end. These are written as in a URL.
+  /// Percent-encodes control characters, and a backslash before punctuation or at the end. The
+  /// protocol has no escape for control characters, and InfluxDB versions handle such backslashes
+  /// differently.
   private static String writable(String text) {
     StringBuilder out = null;
     for (int i = 0; i < text.length(); i++) {

@@ -9,13 +9,13 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Gives tags and fields names without punctuation, for a server that refuses it.
+/// Replaces punctuation in tag and field names, for servers that do not accept it.
 final class PlainNames {
   private static final Pattern PUNCTUATION = Pattern.compile("[^\\p{L}\\p{N}_]");
 
   private PlainNames() {}
 
-  /// @param separator null: the points stay as they are
+  /// @param separator the replacement for punctuation, or null to leave the points unchanged
   static List<Point> of(List<Point> points, @Nullable String separator) {
     return separator == null ? points : points.stream().map(point -> of(point, separator)).toList();
   }
@@ -40,7 +40,8 @@ final class PlainNames {
             .toList());
   }
 
-  /// Beside `a_b`, `a.b` becomes `a_b_`.
+  /// Replaces punctuation, and appends `_` to avoid a collision. For example, `a.b` becomes `a_b_`
+  /// if the point also has `a_b`.
   private static String plain(String name, String separator, Set<String> taken) {
     String plain = PUNCTUATION.matcher(name).replaceAll(separator);
     while (!plain.equals(name) && !taken.add(plain)) {

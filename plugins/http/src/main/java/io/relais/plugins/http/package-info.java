@@ -1,4 +1,4 @@
-/// Sinks over HTTP: InfluxDB, and any service that takes JSON.
+/// HTTP-based sinks for InfluxDB, and for any service that accepts JSON.
 @NullMarked
 package io.relais.plugins.http;
 

@@ -20,14 +20,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps a consumer and the offsets of its group in step. An operator can move these at any time,
-/// because the consumer is no member of the group.
+/// Keeps a consumer's positions and its group's committed offsets in sync. An operator can change
+/// the offsets at any time, because the consumer is not a member of the group.
 ///
 /// Owner: one run of the source.
 final class GroupOffsets {
   private static final Logger LOG = LoggerFactory.getLogger(GroupOffsets.class);
 
-  /// Kafka deletes offsets that nobody has committed for a while.
+  /// How often unchanged offsets are committed again, because Kafka deletes offsets that have not
+  /// been committed for a while.
   private static final Duration RENEWAL = Duration.ofSeconds(50);
 
   private final KafkaConsumer<byte[], byte[]> consumer;
@@ -41,7 +42,7 @@ final class GroupOffsets {
     this.context = context;
   }
 
-  /// Lets a new group begin behind what is there.
+  /// If the group has no offsets yet, skips the existing records.
   void skipIfNew() {
     Set<TopicPartition> all = consumer.assignment();
     if (consumer.committed(all).values().stream().allMatch(Objects::isNull)) {
@@ -49,8 +50,8 @@ final class GroupOffsets {
     }
   }
 
-  /// Follows the offsets that somebody else has set, and commits the others. The first call fails
-  /// if the group has other members.
+  /// Seeks to any offsets that someone else has changed, and commits the current positions. The
+  /// first call fails if the group has other members.
   void commit() {
     boolean renews = renewal.tryStart() || known.isEmpty();
     Map<TopicPartition, OffsetAndMetadata> stored = consumer.committed(consumer.assignment());
@@ -92,7 +93,8 @@ final class GroupOffsets {
     known.put(partition, offset);
   }
 
-  /// Kafka has deleted old records, has lost new ones, or has a new topic of this name.
+  /// Handles an offset that is out of range, because Kafka has deleted old records, has lost recent
+  /// records, or has a new topic with the same name.
   void onOutOfRange(OffsetOutOfRangeException gap) {
     Map<TopicPartition, Long> beginnings = consumer.beginningOffsets(gap.partitions());
     gap.offsetOutOfRangePartitions()

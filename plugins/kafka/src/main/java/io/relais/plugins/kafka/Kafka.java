@@ -24,7 +24,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /// Creates the clients of a Kafka cluster.
 public record Kafka(ConnectionKeys access, KafkaKeys keys) {
-  /// How a client proves its password.
+  /// The SASL mechanism with which a client authenticates.
   public enum Sasl {
     PLAIN,
     SCRAM_SHA_256,
@@ -106,7 +106,7 @@ public record Kafka(ConnectionKeys access, KafkaKeys keys) {
     if (file != null) {
       all.putAll(read(file));
     }
-    all.putAll(more); // the promises of Relais depend on these
+    all.putAll(more); // applied last, because Relais's guarantees depend on these properties
     return all;
   }
 
@@ -128,7 +128,8 @@ public record Kafka(ConnectionKeys access, KafkaKeys keys) {
     return all;
   }
 
-  /// The clients give up closing if their thread is interrupted.
+  /// Closes a client with the interrupt flag cleared, because Kafka clients abort closing if their
+  /// thread is interrupted.
   static void closeUninterrupted(Runnable close) {
     boolean interrupted = Thread.interrupted();
     try {
@@ -140,7 +141,8 @@ public record Kafka(ConnectionKeys access, KafkaKeys keys) {
     }
   }
 
-  /// Keeps the text from ending its string. The rest could otherwise name a class to load.
+  /// Quotes and escapes a value for the JAAS configuration. Otherwise, the value could end its
+  /// string early, and the rest could name a class to load.
   private static String quoted(String text) {
     return '"'
         + text.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n").replace("\r", "\\r")

@@ -8,7 +8,7 @@ import io.relais.spi.toolkit.Toolkit;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that all clients of Kafka share, besides [ConnectionKeys].
+/// The settings that all Kafka clients share, in addition to [ConnectionKeys].
 public record KafkaKeys(
     @Key(value = "SASL mechanism for authenticating to Kafka.", defaultValue = "plain")
         Kafka.Sasl sasl,

@@ -27,13 +27,13 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
-/// The log of a cluster as a topic in Kafka, with one partition. Each connection checks the
-/// settings of the topic, because they decide what an acknowledgement is worth.
+/// Stores a cluster's log in a Kafka topic with one partition. Each connection checks the topic's
+/// settings, because they determine what an acknowledgement guarantees.
 ///
-/// @param replicas the replication factor of a new topic. With 1, nothing is promised
+/// @param replicas the replication factor of a new topic. With 1, durability is not guaranteed
 public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogServer {
-  private static final int BATCH_BYTES_MAX = 16 << 20; // a record, and what Kafka adds
-  private static final int FETCH_BYTES = 4 << 20; // a larger record comes alone
+  private static final int BATCH_BYTES_MAX = 16 << 20; // one record plus Kafka's overhead
+  private static final int FETCH_BYTES = 4 << 20; // a larger record is fetched on its own
 
   @Override
   public String type() {
@@ -50,17 +50,17 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
     return kafka.access().timeout();
   }
 
-  /// What the topic must have.
+  /// Returns the settings that the topic must have.
   private Map<String, String> settings() {
     Map<String, String> all = new TreeMap<>();
     all.put("cleanup.policy", "delete");
-    all.put("retention.ms", "-1"); // the nodes delete what their checkpoints contain
+    all.put("retention.ms", "-1"); // the nodes delete the records that their checkpoints cover
     all.put("retention.bytes", "-1");
     all.put("max.message.bytes", String.valueOf(BATCH_BYTES_MAX));
     if (isReplicated()) {
       all.put("min.insync.replicas", "2");
       all.put("unclean.leader.election.enable", "false");
-      all.put("flush.messages", "1"); // by default, Kafka confirms before it syncs
+      all.put("flush.messages", "1"); // by default, Kafka acknowledges before it fsyncs
     }
     return all;
   }
@@ -96,7 +96,7 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
           kafka.consumer(
               Map.of(
                   "auto.offset.reset",
-                  "none", // so it reports a log that became shorter
+                  "none", // so that a truncated log is reported as an error
                   "allow.auto.create.topics",
                   false,
                   "fetch.max.bytes",
@@ -177,7 +177,8 @@ public record KafkaLog(Kafka kafka, String topic, int replicas) implements LogSe
         : actual.value().equals(required);
   }
 
-  /// The clients end each request after the timeout.
+  /// Waits for a result. No timeout is needed here, because the Kafka clients time out each
+  /// request.
   private <T> T await(Future<T> future) throws IOException, InterruptedException {
     try {
       return future.get();

@@ -9,7 +9,7 @@ import io.relais.spi.toolkit.ConnectionKeys;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A topic in Kafka that keeps the log of a cluster.
+/// The settings of a Kafka topic that stores a cluster's log.
 public record KafkaLogSettings(
     @Key(
             value = "Address of the server: `kafka://HOST:PORT`, or `kafkas://` for TLS.",

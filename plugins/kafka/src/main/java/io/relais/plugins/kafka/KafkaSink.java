@@ -33,20 +33,22 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/// Writes to Kafka, and waits for all replicas that are in sync.
+/// Writes to Kafka, and waits for all in-sync replicas.
 ///
-/// Owner: the thread of its follower. Limits: [#BUFFER_BYTES], also for one record.
+/// Owner: its follower's thread. Limits: buffers at most [#BUFFER_BYTES], which is also the maximum
+/// size of a record.
 final class KafkaSink implements Sink {
   private static final int BUFFER_BYTES = 16 << 20;
 
-  /// Kafka answers a request above its limit by closing the connection. So requests are small, and
-  /// a record that does not fit goes alone.
+  /// The maximum size of a normal request. Kafka closes the connection if a request exceeds its
+  /// limit, so requests are kept small, and a larger record is sent on its own.
   private static final int REQUEST_BYTES = 128 << 10;
 
   private static final int RECORD_OVERHEAD_BYTES = 256;
   private static final int HANG_UPS_MAX = 3;
 
-  /// The time of arrival in milliseconds, if Kafka has refused it as the timestamp.
+  /// The header that carries the arrival time in milliseconds, if Kafka has refused that time as
+  /// the record's timestamp.
   private static final String TIME = "relais-time";
 
   private record Pending(SinkRecord record, Future<RecordMetadata> answer) {}
@@ -59,10 +61,11 @@ final class KafkaSink implements Sink {
   private final @Nullable Template partition;
   private @Nullable KafkaProducer<byte[], byte[]> producer;
 
-  /// Repeats nothing, so that a closed connection is not hidden behind a timeout.
+  /// The producer for large records. It does not retry, so that a closed connection is reported as
+  /// such and not as a timeout.
   private @Nullable KafkaProducer<byte[], byte[]> producerOfLarge;
 
-  // For one batch.
+  // State of the current batch.
   private int partitions;
   private boolean keepsTime;
 
@@ -87,8 +90,8 @@ final class KafkaSink implements Sink {
   private void send(List<SinkRecord> all) throws IOException, InterruptedException {
     try {
       partitions = producer().partitionsFor(to.topic()).size();
-      // It is the oldest. If Kafka refused its time among others, later records would overtake
-      // them.
+      // Send the oldest record first and on its own, to find out whether Kafka accepts its
+      // timestamp. If it were refused along with other records, later records would overtake them.
       sendAlone(all.getFirst());
       List<Pending> pending = new ArrayList<>();
       for (SinkRecord sinkRecord : all.subList(1, all.size())) {
@@ -100,7 +103,8 @@ final class KafkaSink implements Sink {
         }
         pending.add(new Pending(sinkRecord, producer().send(record)));
         if (pending.getLast().answer.isDone()) {
-          await(pending); // after a timeout, each further record would wait as long
+          // fail early: after a timeout, each further record would block just as long
+          await(pending);
         }
       }
       await(pending);
@@ -114,7 +118,8 @@ final class KafkaSink implements Sink {
     return sinkRecord.bytes() + record.key().length + RECORD_OVERHEAD_BYTES > REQUEST_BYTES;
   }
 
-  /// One invalid record makes Kafka refuse its neighbours too, so each of them is tried alone.
+  /// Waits for the pending records, and retries each refused record on its own, because one invalid
+  /// record makes Kafka refuse its neighbors too.
   private void await(List<Pending> pending)
       throws IOException, ExecutionException, InterruptedException {
     List<SinkRecord> again = new ArrayList<>();
@@ -202,7 +207,8 @@ final class KafkaSink implements Sink {
     Map<String, Object> all = new HashMap<>();
     all.put("acks", "all");
     all.put(
-        "retries", retries ? Integer.MAX_VALUE : 0); // with retries, it is idempotent by default
+        // with retries, the producer is idempotent by default
+        "retries", retries ? Integer.MAX_VALUE : 0);
     if (!retries) {
       all.put("enable.idempotence", false);
     }
@@ -231,7 +237,8 @@ final class KafkaSink implements Sink {
     return record;
   }
 
-  /// A text gets the partition that Kafka would give it as a key.
+  /// A number selects the partition directly. Any other string gets the partition that Kafka would
+  /// choose if the string were the key.
   private static Integer partition(String value, int partitions) {
     boolean isNumber =
         !value.isEmpty()

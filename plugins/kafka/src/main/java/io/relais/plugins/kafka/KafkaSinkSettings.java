@@ -20,7 +20,7 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
-/// A topic in Kafka.
+/// The settings of a sink that writes to a Kafka topic.
 @NewKey(2)
 public record KafkaSinkSettings(
     @Key(

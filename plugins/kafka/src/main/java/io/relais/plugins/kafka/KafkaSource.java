@@ -22,9 +22,9 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 
-/// Reads a topic of Kafka, and commits the offsets of its group after Relais has the messages.
+/// Reads a Kafka topic, and commits its group's offsets after Relais has accepted the messages.
 ///
-/// @param fromEarliest whether a new group also gets what is already there
+/// @param fromEarliest whether a new group also reads the existing records
 record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest, Clock clock)
     implements Source {
   private static final Duration POLL = Duration.ofMillis(250);
@@ -32,8 +32,8 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
   private static final int BATCH_BYTES = 8 << 20;
   private static final Duration CHECK = Duration.ofSeconds(2);
 
-  /// Takes all partitions without joining the group. Only one node reads, and after a crash it need
-  /// not wait until Kafka gives up on the old member.
+  /// Assigns itself all partitions without joining the group. Only one node reads, and after a
+  /// crash it does not have to wait for Kafka to time out the old member.
   @Override
   public void run(Context context) throws IOException, InterruptedException {
     try {
@@ -70,7 +70,7 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
       throws IOException, InterruptedException {
     assign(consumer, context);
     var offsets = new GroupOffsets(consumer, context, clock);
-    // All records of a topic that was created after the source are new.
+    // If the topic was created after the source started, all of its records are new.
     boolean wasMissing = missing().equals(context.position());
     if (!fromEarliest && !context.hasConnected() && !wasMissing) {
       offsets.skipIfNew();
@@ -90,13 +90,14 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
       }
       if (check.tryStart()) {
         assign(consumer, context);
-        offsets.commit(); // `poll` does not notice that Kafka is gone
+        offsets.commit(); // also a health check, because `poll` does not notice that Kafka is down
         check.endAfter(CHECK);
       }
     }
   }
 
-  /// Takes the records one by one, because the limits of a fetch count only compressed bytes.
+  /// Collects a batch one record at a time, because Kafka's fetch limits count only compressed
+  /// bytes.
   private static List<SourceRecord> batch(
       KafkaConsumer<byte[], byte[]> consumer, GroupOffsets offsets) {
     List<SourceRecord> arrivals = new ArrayList<>();
@@ -121,7 +122,7 @@ record KafkaSource(Kafka kafka, String topic, String group, boolean fromEarliest
     return arrivals;
   }
 
-  /// The position of a source that waits for its topic.
+  /// Returns the position that is saved while the source waits for its topic to be created.
   private String missing() {
     return "missing " + topic;
   }

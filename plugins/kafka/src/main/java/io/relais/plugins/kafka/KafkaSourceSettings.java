@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A topic in Kafka whose records Relais publishes.
+/// The settings of a source that publishes the records of a Kafka topic.
 public record KafkaSourceSettings(
     @Key(
             value = "Address of the server: `kafka://HOST:PORT`, or `kafkas://` for TLS.",

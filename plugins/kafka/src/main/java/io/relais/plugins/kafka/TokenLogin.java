@@ -24,13 +24,13 @@ import org.apache.kafka.common.security.oauthbearer.OAuthBearerToken;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerTokenCallback;
 import org.jspecify.annotations.Nullable;
 
-/// Gives Kafka's client its tokens for OAUTHBEARER. Kafka's own handler works only after a system
-/// property has allowed the URL, and an embedded broker must not set one.
+/// Supplies OAUTHBEARER tokens to the Kafka client. Kafka's own handler works only if a system
+/// property allows the token URL, and an embedded broker must not set system properties.
 ///
-/// Owner: Kafka's client creates it, and asks again before a token expires.
+/// Owner: the Kafka client creates this handler, and calls it again before a token expires.
 public final class TokenLogin implements AuthenticateCallbackHandler {
-  /// The property of the client that holds the [Kafka]. Clients whose `sasl` properties are equal
-  /// share a login.
+  /// The name of the client property that holds the [Kafka] object. It starts with `sasl` because
+  /// clients with equal `sasl` properties share a login.
   static final String SETTINGS = "sasl.relais.settings";
 
   private static final long USUAL_SECONDS = 60;
@@ -70,7 +70,7 @@ public final class TokenLogin implements AuthenticateCallbackHandler {
     }
   }
 
-  /// The grant of client credentials. [RFC 6749, section 4.4]
+  /// Fetches a token with the client credentials grant. [RFC 6749, section 4.4]
   private static Token fetch(ConnectionKeys access, KafkaKeys keys)
       throws IOException, InterruptedException {
     String client = requireNonNull(access.username());

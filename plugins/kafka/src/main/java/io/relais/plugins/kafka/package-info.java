@@ -1,4 +1,4 @@
-/// Kafka as a sink, a source, or the keeper of a cluster's log.
+/// Kafka as a sink, as a source, or as the storage for a cluster's log.
 @NullMarked
 package io.relais.plugins.kafka;
 

@@ -19,9 +19,10 @@ import javax.net.SocketFactory;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/// Users in LDAP. The server checks a password when Relais binds as the user.
+/// A user directory in LDAP. The server checks a password when Relais binds as the user.
 ///
-/// @param remote its user is the service account for searches
+/// @param remote the server. Its user name and password are those of the service account for
+///   searches
 public record LdapDirectory(
     Remote remote,
     boolean usesStartTls,
@@ -33,8 +34,8 @@ public record LdapDirectory(
   private static final Finding AMBIGUOUS =
       new Finding.Wrong("the filter matches more than one entry");
 
-  /// The results of a bind that concern the user and not the server. Some servers report a locked
-  /// account with one of the last two.
+  /// The bind results that mean that the user was refused, as opposed to a server problem. Some
+  /// servers report a locked account with one of the last two.
   private static final Set<ResultCode> REFUSALS =
       Set.of(
           ResultCode.INVALID_CREDENTIALS,
@@ -61,7 +62,7 @@ public record LdapDirectory(
   @Override
   public Link connect(Remote remote) throws IOException {
     var options = new LDAPConnectionOptions();
-    options.setUseSynchronousMode(true); // no thread for each connection
+    options.setUseSynchronousMode(true); // avoids a thread per connection
     options.setFollowReferrals(false); // a password goes only to the configured servers
     options.setBindWithDNRequiresPassword(true);
     options.setConnectTimeoutMillis(remote.timeoutMillis());
@@ -183,7 +184,8 @@ public record LdapDirectory(
         return AMBIGUOUS;
       }
       if (found.isEmpty() || !hasName(found.getFirst(), username)) {
-        // This takes a round trip, as for a known user. The client's password is not sent.
+        // Do a dummy bind, so that this takes as many round trips as for a known user. The client's
+        // password is not sent.
         var unused = bind("cn=" + PROBE + "," + search.baseDn(), password.isEmpty() ? "" : PROBE);
         return found.isEmpty() ? new Finding.Unknown() : Finding.OTHER_SPELLING;
       }
@@ -194,7 +196,7 @@ public record LdapDirectory(
 
     private boolean bind(String dn, String password) throws LDAPException {
       if (dn.isEmpty() || password.isEmpty()) {
-        return false; // it would be an anonymous bind, which succeeds [RFC 4513, section 5.1]
+        return false; // this would be an anonymous bind, which succeeds [RFC 4513, section 5.1]
       }
       try {
         return connection.bind(dn, password).getResultCode().equals(ResultCode.SUCCESS);
@@ -210,7 +212,9 @@ public record LdapDirectory(
       return users.attributes().toArray(String[]::new);
     }
 
-    /// The entry contains only the attributes that were asked for, possibly under other names.
+    /// Whether any attribute of the entry has exactly this user name. All attributes are checked,
+    /// because the entry contains only the requested ones, but the server may return them under
+    /// other names.
     private static boolean hasName(Entry entry, String username) {
       return entry.getAttributes().stream()
           .anyMatch(attribute -> List.of(attribute.getValues()).contains(username));
@@ -226,7 +230,7 @@ public record LdapDirectory(
               case LdapUsers.Search search -> searchThenBind(search, PROBE, "");
             };
       } catch (LDAPException e) {
-        // A server that forbids anonymous binds has answered too.
+        // A server that refuses anonymous binds has still responded, so it is reachable.
         if (!REFUSALS.contains(e.getResultCode())) {
           throw new IOException(e);
         }

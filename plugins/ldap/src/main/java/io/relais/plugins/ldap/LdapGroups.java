@@ -19,7 +19,7 @@ record LdapGroups(String baseDn, String template) {
 
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(dn|username)}");
 
-  /// @throws IllegalArgumentException with what is wrong with the filter
+  /// @throws IllegalArgumentException if the filter is invalid. The message describes the problem
   void check() {
     if (!PLACEHOLDER.matcher(template).find()
         || PLACEHOLDER.matcher(template).replaceAll("").contains("${")) {

@@ -13,7 +13,7 @@ import io.relais.spi.toolkit.ConnectionKeys;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// An LDAP server with users.
+/// The settings of an LDAP user directory.
 public record LdapSettings(
     @Key("Address of the server: `ldap://HOST:PORT`, or `ldaps://` for TLS.") String url,
     @Key(value = "Turns on TLS after connecting to an `ldap://` address.", defaultValue = "false")
@@ -82,7 +82,8 @@ public record LdapSettings(
     return new LdapGroups(baseDn, requireNonNullElse(filter, LdapGroups.USUAL_FILTER));
   }
 
-  /// StartTLS protects the connection as well as `ldaps` does.
+  /// Parses the URL, and marks it as TLS if StartTLS is on, because StartTLS protects the
+  /// connection as well as `ldaps` does.
   private static ServerUrl effectiveUrl(String text, boolean startTls) {
     ServerUrl url = LdapDirectory.url(text);
     if (startTls && url.isTls()) {

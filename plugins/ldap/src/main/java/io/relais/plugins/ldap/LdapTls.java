@@ -7,7 +7,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/// Makes sockets whose handshake checks the host name, and has a timeout.
+/// Creates TLS sockets whose handshake verifies the host name and has a timeout.
 ///
 /// Owner: immutable.
 final class LdapTls extends SSLSocketFactory {

@@ -12,7 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// How Relais gets from a user name to an entry in LDAP. Filters and DNs get the name escaped.
+/// How Relais finds the LDAP entry for a user name. The name is escaped before it is inserted into
+/// a filter or DN.
 public sealed interface LdapUsers {
   /// The attributes that contain the user name.
   List<String> attributes();
@@ -21,7 +22,8 @@ public sealed interface LdapUsers {
   record Direct(String attribute, String parent) implements LdapUsers {
     private static final Pattern TEMPLATE = Pattern.compile("([\\w-]+)=\\$\\{username},([^$]+)");
 
-    /// @throws IllegalArgumentException with what is wrong
+    /// @throws IllegalArgumentException if the template is invalid. The message describes the
+    ///   problem
     public static Direct parse(String template) {
       Matcher parts = TEMPLATE.matcher(template);
       if (!parts.matches() || !DN.isValidDN(parts.group(2))) {
@@ -41,13 +43,14 @@ public sealed interface LdapUsers {
     }
   }
 
-  /// Active Directory takes `user@domain` in place of a DN. The user then searches for its own
-  /// entry.
+  /// Active Directory accepts `user@domain` instead of a DN. Relais binds with that name, and then
+  /// searches for the user's own entry.
   record Principal(String domain, String baseDn) implements LdapUsers {
     static final String PREFIX = USERNAME + "@";
 
-    /// @param baseDn null: that of the domain
-    /// @throws IllegalArgumentException with what is wrong
+    /// @param baseDn the search base, or null to derive it from the domain
+    /// @throws IllegalArgumentException if the template is invalid. The message describes the
+    ///   problem
     static Principal parse(String template, @Nullable String baseDn) {
       String domain = template.substring(PREFIX.length());
       if (!domain.matches("[\\w-]+(\\.[\\w-]+)*")) {
@@ -60,7 +63,7 @@ public sealed interface LdapUsers {
       return username + "@" + domain;
     }
 
-    /// The server accepts the name for either attribute.
+    /// Matches both attributes, because the server accepts a bind with the name in either of them.
     Filter filter(String username) {
       return Filter.createORFilter(
           Filter.createEqualityFilter("userPrincipalName", name(username)),
@@ -77,7 +80,7 @@ public sealed interface LdapUsers {
   record Search(String baseDn, String template) implements LdapUsers {
     private static final Pattern COMPARISON = Pattern.compile("\\(([\\w-]+)=\\$\\{username}\\)");
 
-    /// @throws IllegalArgumentException with what is wrong with the filter
+    /// @throws IllegalArgumentException if the filter is invalid. The message describes the problem
     public static Search parse(String baseDn, String template) {
       if (!COMPARISON.matcher(template).find()
           || COMPARISON.matcher(template).replaceAll("").contains("${")) {

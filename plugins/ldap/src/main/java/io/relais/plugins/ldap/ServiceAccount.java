@@ -14,13 +14,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Binds as the service account. A directory locks an account after a few wrong passwords, so a
-/// refused one is not sent again for a while, unless its file changes.
+/// refused password is not sent again for a while, unless the password file changes.
 ///
-/// Owner: any thread. The binds take turns, unless one has just succeeded.
+/// Owner: any thread. Binds run one at a time, unless a bind has just succeeded.
 final class ServiceAccount {
   private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
 
-  /// Directories usually forget wrong passwords after 10 to 30 minutes.
+  /// The pause after a repeated refusal. Directories usually reset their count of wrong passwords
+  /// after 10 to 30 minutes.
   private static final Duration LONG_PAUSE = Duration.ofMinutes(35);
 
   interface Bind {
@@ -31,7 +32,7 @@ final class ServiceAccount {
   private record Refusal(String password, long fileMillis, long untilNanos, Instant until) {}
 
   private final Remote remote;
-  private @Nullable Refusal refusal; // under the lock
+  private @Nullable Refusal refusal; // guarded by the lock
   private volatile long trustedUntilNanos = System.nanoTime();
 
   ServiceAccount(Remote remote) {

@@ -15,15 +15,17 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A JSONata expression within an [EvaluationBudget]. It pays for each step and for the size of
-/// each result. [GuardedFunctions] pay beforehand where a single call could make a huge one.
+/// A JSONata expression whose evaluation is limited by an [EvaluationBudget]. The budget is charged
+/// for each step and for the size of each result. [GuardedFunctions] charge in advance where a
+/// single call could produce a huge result.
 ///
 /// Owner: one thread at a time. Limits: [#LENGTH_MAX] and [#DEPTH_MAX].
 final class BoundedExpression implements Libraries.Expression {
   private static final int LENGTH_MAX = 4_096;
   private static final int DEPTH_MAX = 200;
 
-  /// Naming the whole payload copies nothing, and loops do it often.
+  /// The cost of a reference to the whole payload is divided by this, because it copies nothing and
+  /// is common in loops.
   private static final int ROOT_DISCOUNT = 64;
 
   private final Jsonata parsed;
@@ -126,7 +128,8 @@ final class BoundedExpression implements Libraries.Expression {
     }
   }
 
-  /// The library runs regular expressions without a limit. So each one first meets each text here.
+  /// The library runs regular expressions without a limit. So this method first runs each pattern
+  /// against each string that the evaluation sees, within the budget.
   private void rehearse(@Nullable Object value) {
     if (value instanceof Pattern pattern && !patterns.contains(pattern)) {
       patterns.add(pattern);
@@ -137,7 +140,8 @@ final class BoundedExpression implements Libraries.Expression {
     }
   }
 
-  /// The library changes its input in places, and its results can contain functions.
+  /// Makes a deep copy that contains only JSON values. The library sometimes modifies its input,
+  /// and its results can contain functions.
   private @Nullable Object copy(@Nullable Object value) {
     rootUnits += EvaluationBudget.VALUE;
     return switch (value) {

@@ -26,8 +26,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A JSON Schema within an [EvaluationBudget]. It loads nothing but the drafts, which the library
-/// contains.
+/// A JSON Schema whose validation is limited by an [EvaluationBudget]. It loads no external schemas
+/// except the meta-schemas of the drafts, which the library contains.
 ///
 /// Owner: one thread at a time.
 final class BoundedSchema implements Libraries.Schema {
@@ -40,7 +40,8 @@ final class BoundedSchema implements Libraries.Schema {
 
   BoundedSchema(String text, Duration timeout) {
     this.timeout = timeout;
-    effort = new EvaluationBudget(Duration.ofMinutes(1)); // the library loads its classes first
+    // generous, because the library first has to load its classes
+    effort = new EvaluationBudget(Duration.ofMinutes(1));
     SchemaRegistry registry =
         SchemaRegistry.withDefaultDialect(
             SpecificationVersion.DRAFT_2020_12,
@@ -83,8 +84,8 @@ final class BoundedSchema implements Libraries.Schema {
     }
   }
 
-  /// The drafts that a `$schema` can mean. People write them with either scheme, and with or
-  /// without `#`.
+  /// Returns the drafts that a `$schema` value may refer to. People write these URLs with `http` or
+  /// `https`, and with or without `#`.
   private static List<String> drafts(String written) {
     String newest = SpecificationVersion.DRAFT_2020_12.getDialectId();
     String path = written.replaceFirst("^https?://json-schema\\.org/([^#]*)#?$", "$1");

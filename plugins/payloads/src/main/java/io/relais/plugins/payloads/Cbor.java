@@ -21,11 +21,11 @@ import tools.jackson.dataformat.cbor.CBORFactory;
 import tools.jackson.dataformat.cbor.CBORParser;
 import tools.jackson.dataformat.cbor.CBORReadFeature;
 
-/// Reads CBOR into a tree. Bytes become Base64.
+/// Reads CBOR into a tree. Byte strings are converted to Base64.
 final class Cbor {
   private static final int BITS_MAX = 1_024;
 
-  /// With these, a few bytes stand for earlier ones.
+  /// Tags with which a few bytes can refer to earlier data. They are rejected.
   private static final int[] REFERRING_TAGS = {29, 256, 0xDFFE, 0xDFFF};
 
   private static final CBORFactory CBOR =
@@ -52,7 +52,7 @@ final class Cbor {
     } catch (JacksonException e) {
       throw invalid(e.getOriginalMessage());
     } catch (RuntimeException
-        | StackOverflowError e) { // the library has no other answer to some bytes
+        | StackOverflowError e) { // the library throws these for some malformed input
       throw invalid(e.toString());
     }
   }

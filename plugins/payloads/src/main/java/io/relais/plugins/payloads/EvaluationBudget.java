@@ -10,11 +10,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What an expression or a schema may still do for one message. A unit is about a character, or two
-/// bytes of memory. The count is the same on every node. The clock is only the last resort, and
-/// usual work ends before it starts, so a pause of the process costs no message.
+/// The remaining work that an expression or a schema may do for one message. A unit is roughly one
+/// character, or two bytes of memory. The count is deterministic, so it is the same on every node.
+/// The timeout is only a last resort. Typical work finishes before the timer starts, so a process
+/// pause does not make a message fail.
 ///
-/// Owner: the thread that evaluates.
+/// Owner: the evaluating thread.
 final class EvaluationBudget {
   static final int STEP = 50;
   static final int VALUE = 16;
@@ -23,7 +24,8 @@ final class EvaluationBudget {
   private static final long UNTIMED_UNITS = 100_000;
   private static final long CHECK_INTERVAL_UNITS = 1_000;
 
-  /// Ends the work from within a library, which may wrap it. So ask [#throwIfExceeded] afterwards.
+  /// Aborts the work from inside a library, which may wrap this exception. So call
+  /// [#throwIfExceeded] after any failure.
   private static final class Exceeded extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -68,7 +70,8 @@ final class EvaluationBudget {
     }
   }
 
-  /// A regular expression can try one character billions of times, so each look counts.
+  /// Returns a matcher that charges one unit per character access, because a regular expression can
+  /// examine the same character billions of times.
   Matcher matcher(Pattern pattern, String text) {
     return pattern.matcher(
         new CharSequence() {
@@ -95,8 +98,8 @@ final class EvaluationBudget {
         });
   }
 
-  /// Java's regular expressions recurse for each repetition of a group, as in `(.|\n)*`. So work
-  /// that overflows the stack runs again on a large one.
+  /// Runs the work, and reruns it on a thread with a large stack if it overflows the stack. Java's
+  /// regular expressions recurse for each repetition of a group, as in `(.|\n)*`.
   <T extends @Nullable Object> T withStack(Supplier<T> work) {
     try {
       return work.get();

@@ -11,10 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Replaces the functions of JSONata that could make a huge result from small arguments, and those
-/// whose result would differ between nodes.
+/// Replaces the JSONata functions that could produce a huge result from small arguments, and the
+/// functions whose result would differ between nodes.
 ///
-/// Owner: that of its expression.
+/// Owner: the owner of its expression.
 final class GuardedFunctions {
   private static final int MATCH_UNITS = 10 * EvaluationBudget.VALUE;
   private static final Pattern WIDE = Pattern.compile(",[^\\]]*\\d{3}");
@@ -76,7 +76,7 @@ final class GuardedFunctions {
         });
   }
 
-  /// Pays for finding them.
+  /// Counts the matches, and charges the budget for finding them.
   static long matches(Pattern pattern, String text, EvaluationBudget budget) {
     long count = 0;
     budget.spend(1);
@@ -100,7 +100,8 @@ final class GuardedFunctions {
   }
 
   private double replacing(List<?> args) {
-    if (at(args, 3) != null) { // the library would replace within its own replacements
+    // with a limit, the library would also replace inside its own replacements
+    if (at(args, 3) != null) {
       throw new JException("$replace does not accept a limit in rules");
     }
     double groups = (double) text(args, 2).chars().filter(c -> c == '$').count();

@@ -21,7 +21,8 @@ import org.msgpack.core.MessagePack;
 import org.msgpack.core.MessagePackException;
 import org.msgpack.core.MessageUnpacker;
 
-/// Reads MessagePack into a tree. Bytes become Base64, and timestamps ISO 8601.
+/// Reads MessagePack into a tree. Binary values are converted to Base64, and timestamps to ISO
+/// 8601.
 ///
 /// Owner: the thread that reads the message.
 final class MessagePackReader {
@@ -92,7 +93,8 @@ final class MessagePackReader {
     };
   }
 
-  /// The library would allocate any announced length.
+  /// Checks the length first, because the library would allocate any length that the payload
+  /// declares.
   private byte[] bytes(int count) throws IOException, Unreadable {
     if (count > length) {
       throw invalid("it is truncated");

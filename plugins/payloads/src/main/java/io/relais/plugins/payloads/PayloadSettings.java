@@ -7,7 +7,7 @@ import io.relais.telemetry.rule.Unreadable;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The section `telemetry.payloads`.
+/// The `telemetry.payloads` section of the configuration.
 public record PayloadSettings(
     @Key(
             value =

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The messages and enums of a `.proto` file. It reads no other files. Immutable.
+/// The messages and enums of a `.proto` file. Imported files are not read. Immutable.
 final class ProtoFile {
   static final String TIMESTAMP = "google.protobuf.Timestamp";
 
@@ -36,7 +36,7 @@ final class ProtoFile {
   private static final Pattern EDITION =
       Pattern.compile("(?m)^\\h*edition\\s*=\\s*[\"']\\d{4}[\"']");
 
-  /// What only editions can say, and which changes no value.
+  /// Matches syntax that exists only in Protobuf editions and does not affect decoded values.
   private static final Pattern ONLY_IN_EDITIONS =
       Pattern.compile(
           "(?m)(?<=^|[;{}])\\h*(?:reserved\\h+[A-Za-z_][\\w, ]*;|import\\h+option\\h[^;]*;|(?:export|local)(?=\\h+(?:message|enum)\\h))");
@@ -65,9 +65,9 @@ final class ProtoFile {
                           .formatted(type, type.toLowerCase(Locale.ROOT)))
               .collect(Collectors.joining());
 
-  /// How often a field comes.
+  /// The cardinality of a field.
   enum Count {
-    /// If it is missing, it is 0.
+    /// A single value that defaults to 0 if it is missing.
     IMPLICIT,
     OPTIONAL,
     REPEATED,
@@ -80,7 +80,8 @@ final class ProtoFile {
   private final Map<String, Map<Integer, Field>> messages = new LinkedHashMap<>();
   private final Map<String, Map<Integer, String>> enums = new HashMap<>();
 
-  /// @throws IllegalArgumentException with the end of a sentence
+  /// @throws IllegalArgumentException if the source is invalid. The message has no subject, for
+  ///   example "is not valid .proto source"
   ProtoFile(String text) {
     declare(WELL_KNOWN);
     declare(text.replace("\uFEFF", ""));
@@ -92,7 +93,8 @@ final class ProtoFile {
 
   private void declare(String text) {
     try {
-      // The parser knows no editions. They are written like proto3, but a missing field is not 0.
+      // The parser does not support editions. Their syntax is like proto3, but a missing field does
+      // not default to 0.
       Matcher edition = EDITION.matcher(text);
       boolean isEdition = edition.find();
       ProtoFileElement file =
@@ -179,7 +181,7 @@ final class ProtoFile {
         .orElse(otherwise);
   }
 
-  /// From the innermost scope outwards.
+  /// Resolves a type name, searching from the innermost scope outwards.
   private String resolve(String scope, String type) {
     if (SCALAR.matcher(type).matches()) {
       return type;
@@ -197,7 +199,10 @@ final class ProtoFile {
     return resolve(scope.substring(0, Math.max(0, scope.lastIndexOf('.'))), type);
   }
 
-  /// @param requestedName with or without its package; null: the one that no other message contains
+  /// Returns the full name of the message type to decode.
+  ///
+  /// @param requestedName the message name, with or without its package, or null to use the only
+  ///   message that no other message contains
   String choose(@Nullable String requestedName) {
     List<String> declaredNames =
         messages.keySet().stream()
@@ -231,12 +236,12 @@ final class ProtoFile {
     return found.getFirst();
   }
 
-  /// @return null if the type is no message
+  /// @return null if the type is not a message
   @Nullable Map<Integer, Field> fields(String type) {
     return messages.get(type);
   }
 
-  /// @return null if the type is no enum
+  /// @return null if the type is not an enum
   @Nullable Map<Integer, String> constants(String type) {
     return enums.get(type);
   }

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads one type of Protobuf message into a tree. Enums become their names, bytes Base64, and
-/// timestamps ISO 8601.
+/// Reads one type of Protobuf message into a tree. Enums are converted to their names, bytes to
+/// Base64, and timestamps to ISO 8601.
 final class ProtobufParser implements Libraries.Parser {
   private final ProtoFile file;
   private final String root;
@@ -47,7 +47,8 @@ final class ProtobufParser implements Libraries.Parser {
     }
   }
 
-  /// Another kind of message would otherwise read as one in which everything is 0.
+  /// Rejects a payload that has only unknown fields. Otherwise, a message of another type would be
+  /// read as if all fields were 0.
   private void requireKnownField(ProtoReader from) throws InvalidProtobufException {
     while (from.hasNext() && !requireNonNull(file.fields(root)).containsKey(from.next())) {
       from.skip();
@@ -127,7 +128,7 @@ final class ProtobufParser implements Libraries.Parser {
     return switch (type) {
       case "google.protobuf.Struct" -> message.getOrDefault("fields", Map.of());
       case "google.protobuf.ListValue" -> message.getOrDefault("values", List.of());
-      // NaN gives no field, and null in JSON.
+      // NaN represents null: it produces no field, and becomes null in JSON.
       case "google.protobuf.Value" -> message.values().stream().findAny().orElse(Double.NaN);
       default ->
           type.startsWith("google.protobuf.") && type.endsWith("Value")

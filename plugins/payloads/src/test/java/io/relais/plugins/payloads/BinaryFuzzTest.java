@@ -11,7 +11,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// An input is a payload, which each binary format reads.
+/// Fuzzes the binary formats. Each input is a payload that is decoded in every format.
 class BinaryFuzzTest implements FuzzTarget {
   private final List<Decoder> decoders =
       Stream.of(

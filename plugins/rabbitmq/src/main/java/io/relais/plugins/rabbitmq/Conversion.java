@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Converts topics and properties between MQTT and AMQP.
 ///
-/// @param dot what stands in a routing key for a dot in a topic; null: the dot itself
+/// @param dot the string that represents a topic's dot in a routing key, or null to keep the dot
 record Conversion(@Nullable String dot) {
   static final String DOT =
       "String that represents a topic's dots in a routing key, like `%2E`. If omitted, the topic level"
@@ -51,7 +51,8 @@ record Conversion(@Nullable String dot) {
     return dot == null ? topic : topic.replace(dot, ".");
   }
 
-  /// @param frameBytes all properties must fit into one frame; 0: it has no limit
+  /// @param frameBytes the maximum frame size, or 0 for no limit. All properties must fit into one
+  ///   frame
   AMQP.BasicProperties properties(SinkRecord record, int frameBytes) {
     Message message = record.message();
     Map<String, Object> headers = new LinkedHashMap<>();
@@ -62,7 +63,7 @@ record Conversion(@Nullable String dot) {
     for (Message.UserProperty header : record.headers()) {
       String name = header.name();
       long bytes = 6L + (name + header.value()).getBytes(UTF_8).length;
-      // RabbitMQ acts on these headers.
+      // These headers have a special meaning for RabbitMQ.
       boolean isReserved = name.equals("CC") || name.equals("BCC") || name.startsWith("x-");
       if (!isReserved && isShort(name) && bytes <= room) {
         headers.put(name, header.value());
@@ -83,7 +84,8 @@ record Conversion(@Nullable String dot) {
         .deliveryMode(PERSISTENT)
         .messageId(record.id())
         .contentType(ifShort(record.contentType()))
-        // RabbitMQ closes the channel for the name of its direct replies.
+        // RabbitMQ closes the channel if a message uses the name that is reserved for direct
+        // reply-to.
         .replyTo("amq.rabbitmq.reply-to".equals(replyTo) ? null : replyTo)
         .correlationId(correlationId)
         .timestamp(Date.from(Instant.ofEpochMilli(record.timeMillis())))
@@ -91,7 +93,7 @@ record Conversion(@Nullable String dot) {
         .build();
   }
 
-  /// The headers of a record for Relais.
+  /// Returns the headers of an incoming AMQP message, for the record that Relais publishes.
   Map<String, String> headers(AMQP.BasicProperties properties) {
     Map<String, Object> given = requireNonNullElse(properties.getHeaders(), Map.of());
     Map<String, String> headers = new TreeMap<>();

@@ -14,11 +14,11 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the messages that RabbitMQ would answer by closing the channel. That would also take the
-/// confirms of the messages before them, which would then arrive twice. So each new routing key and
-/// each new largest size is first published in a transaction that is rolled back.
+/// Finds the messages that would make RabbitMQ close the channel. Closing would also lose the
+/// publisher confirms of earlier messages, which would then be delivered twice. So each new routing
+/// key and each new largest message size is first published in a transaction that is rolled back.
 ///
-/// Owner: the thread that sends, for one connection. Limits: remembers [#KEYS_MAX] keys.
+/// Owner: the sending thread, for one connection. Limits: remembers [#KEYS_MAX] routing keys.
 final class PublishProbe {
   private static final int KEYS_MAX = 50_000;
   private static final Pattern REFUSAL =
@@ -35,7 +35,7 @@ final class PublishProbe {
     this.exchange = exchange;
   }
 
-  /// @return why RabbitMQ refuses some of the keys
+  /// @return the routing keys that RabbitMQ refuses, each mapped to the reason
   Map<String, String> refusals(Collection<String> keys, Runnable onProgress) throws IOException {
     if (allowed.size() > KEYS_MAX) {
       allowed.clear();
@@ -54,7 +54,7 @@ final class PublishProbe {
     return refusals;
   }
 
-  /// @return why RabbitMQ refuses the size; null: it does not
+  /// @return why RabbitMQ refuses a message of this size, or null if it accepts the size
   @Nullable String refusal(String key, byte[] body) throws IOException {
     return body.length <= bytesAllowed ? null : attempt(List.of(key), body);
   }

@@ -25,7 +25,8 @@ public final class RabbitMq {
     return ServerUrl.parse(text, "amqp", 5672, 5671);
   }
 
-  /// The connection does not recover by itself, because that would hide missing confirms.
+  /// Opens a connection. Automatic recovery is off, because it would hide missing publisher
+  /// confirms.
   static Connection connect(Remote remote) throws IOException {
     if (remote.username() != null || remote.tls().certificate() == null) {
       return connect(remote, DefaultSaslConfig.PLAIN);
@@ -72,13 +73,13 @@ public final class RabbitMq {
     }
   }
 
-  /// @return null unless the server has closed this channel alone
+  /// @return the server's close frame if it has closed only this channel, and otherwise null
   static AMQP.Channel.@Nullable Close closing(Channel channel) {
     ShutdownSignalException signal = channel.getCloseReason();
     return signal != null && signal.getReason() instanceof AMQP.Channel.Close close ? close : null;
   }
 
-  /// With the server's own sentence, if there is one.
+  /// Converts an error to an `IOException`, using the server's reply text if there is one.
   static IOException failure(Remote remote, Exception e) {
     Throwable signal = e instanceof ShutdownSignalException ? e : e.getCause();
     return remote.failure(

@@ -16,14 +16,16 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// The log of a cluster as a stream queue in RabbitMQ. A majority of its replicas confirms each
-/// record, but they do not sync it to disk.
+/// Stores a cluster's log in a RabbitMQ stream queue. A majority of the queue's replicas confirms
+/// each record, but they do not fsync it.
 public record RabbitMqLog(Remote remote, String queue) implements LogServer {
   private static final String OFFSET = "x-stream-offset";
-  private static final int RECORDS_AT_ONCE = 16; // each can be large
+  // the prefetch count is low because each record can be large
+  private static final int RECORDS_AT_ONCE = 16;
 
-  /// Clients cannot delete records of a stream. A node makes a checkpoint every 256 MiB, so this
-  /// size leaves much room. There is no age limit, so that a cluster can stay down for any time.
+  /// The arguments of a new stream. Clients cannot delete records from a stream, so it has a size
+  /// limit. A node creates a checkpoint every 256 MiB, so this limit leaves plenty of room. There
+  /// is no age limit, so that a cluster can stay down indefinitely.
   private static final Map<String, Object> ARGUMENTS =
       Map.of(
           "x-queue-type", "stream",
@@ -51,7 +53,7 @@ public record RabbitMqLog(Remote remote, String queue) implements LogServer {
     try {
       try {
         connection.createChannel().queueDeclarePassive(queue);
-      } catch (IOException missing) { // any other problem comes again
+      } catch (IOException missing) { // if the cause was something else, this call fails too
         connection.createChannel().queueDeclare(queue, true, false, false, ARGUMENTS);
       }
     } catch (IOException | ShutdownSignalException e) {
@@ -87,7 +89,8 @@ public record RabbitMqLog(Remote remote, String queue) implements LogServer {
     private final LinkedBlockingQueue<Delivery> arrived = new LinkedBlockingQueue<>();
     private volatile boolean isGone;
 
-    /// Only a stream accepts an offset, so this also checks the type of the queue.
+    /// Starts consuming at the given offset. Only a stream accepts an offset, so this also verifies
+    /// the queue type.
     Link(com.rabbitmq.client.Connection connection, long from) throws IOException {
       this.connection = connection;
       writing = connection.createChannel();
@@ -154,11 +157,12 @@ public record RabbitMqLog(Remote remote, String queue) implements LogServer {
       }
     }
 
-    /// The server deletes old records by the size of the stream.
+    /// Does nothing, because the server deletes old records when the stream reaches its size limit.
     @Override
     public void deleteBefore(long index) {}
 
-    /// On another thread, because it waits for a write that the server does not read.
+    /// Closes the connection on another thread, because closing blocks while a write is waiting for
+    /// a server that does not read.
     @Override
     public void close() {
       Threads.light().start(() -> connection.abort(RabbitMq.CLOSE_MILLIS));

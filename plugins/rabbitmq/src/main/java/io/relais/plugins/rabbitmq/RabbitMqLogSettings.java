@@ -10,7 +10,7 @@ import io.relais.spi.toolkit.ConnectionKeys;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A stream queue of RabbitMQ that keeps the log of a cluster.
+/// The settings of a RabbitMQ stream queue that stores a cluster's log.
 public record RabbitMqLogSettings(
     @Key(
             value = "Address of the server: `amqp://HOST:PORT`, or `amqps://` for TLS.",

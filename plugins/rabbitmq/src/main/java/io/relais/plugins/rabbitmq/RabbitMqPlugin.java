@@ -4,7 +4,7 @@ import io.relais.spi.Extension;
 import io.relais.spi.Plugin;
 import java.util.List;
 
-/// RabbitMQ as a sink, a source, or the keeper of a cluster's log.
+/// RabbitMQ as a sink, as a source, or as the storage for a cluster's log.
 public final class RabbitMqPlugin implements Plugin {
   @Override
   public String name() {

@@ -22,16 +22,18 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// Publishes persistent messages to RabbitMQ, and waits for its confirms.
+/// Publishes persistent messages to RabbitMQ, and waits for the publisher confirms.
 ///
-/// Owner: the thread of its follower, which waits while a [Watchdog] sends. The thread of the
-/// connection reports the answers.
+/// Owner: its follower's thread, which waits while a [Watchdog] runs the sending. The connection's
+/// thread delivers the confirms.
 final class RabbitMqSink implements Sink {
 
-  /// Messages between two waits for confirms. After a failure, only these are sent twice.
+  /// The maximum number of messages to send before waiting for confirms. After a failure, only
+  /// these messages are sent twice.
   private static final int PART_MESSAGES = 500;
 
-  /// The bytes between two waits for answers. They usually fit into the socket.
+  /// The number of bytes to send before waiting for confirms. This amount usually fits into the
+  /// socket buffer.
   private static final int PART_BYTES = 256 << 10;
 
   private final RabbitMqSinkSettings to;
@@ -46,8 +48,9 @@ final class RabbitMqSink implements Sink {
   private @Nullable Connection connection;
   private @Nullable Channel channel;
 
-  /// A full queue makes RabbitMQ refuse a message that its other queues have taken. So after a
-  /// failure, the parts begin with a single message.
+  /// How many messages are currently sent before waiting for confirms. After a failure, it restarts
+  /// at one, because a full queue makes RabbitMQ refuse a message that other queues have already
+  /// accepted.
   private int partMessages = PART_MESSAGES;
 
   RabbitMqSink(RabbitMqSinkSettings settings) {
@@ -163,7 +166,7 @@ final class RabbitMqSink implements Sink {
       throw new IOException(
           "it did not confirm in time; it may be short of memory or disk space", e);
     }
-    // With a fixed key, no message can be at fault.
+    // With a fixed routing key, no individual message can be at fault, so fail the whole batch.
     if (!returned.isEmpty() && routingKey.names().isEmpty()) {
       throw new IOException(
           "no queue matches the routing key %s; create or bind one".formatted(routingKey.text()));

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// An exchange or a queue of RabbitMQ.
+/// The settings of a sink that publishes to a RabbitMQ exchange or queue.
 @NewKey(2)
 public record RabbitMqSinkSettings(
     @Key(
@@ -64,7 +64,8 @@ public record RabbitMqSinkSettings(
     return Remote.of(access, RabbitMq::url);
   }
 
-  /// Empty: the default exchange, where the routing key names a queue.
+  /// Returns the exchange name. An empty name means the default exchange, where the routing key is
+  /// a queue name.
   String exchangeName() {
     return queue == null ? Objects.requireNonNullElse(exchange, "amq.topic") : "";
   }

@@ -21,7 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// Reads a queue of RabbitMQ, and acknowledges each message after Relais has it.
+/// Reads a RabbitMQ queue, and acknowledges each message after Relais has accepted it.
 record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock clock)
     implements Source {
   private static final int PREFETCH_BYTES = 64 << 20;
@@ -29,7 +29,7 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock 
   private static final long POLL_MILLIS = 250;
 
   private record Tagged(long tag, SourceRecord arrival) {
-    /// In a stream; -1: it has none.
+    /// Returns the message's offset in a stream, or -1 if it has none.
     long offset() {
       String text = arrival.headers().getOrDefault(StreamOffset.HEADER, "");
       return text.matches("\\d{1,18}") ? Long.parseLong(text) : -1;
@@ -48,14 +48,15 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock 
     }
   }
 
-  /// What one consumer has got. The thread of the connection fills it.
+  /// The messages that one consumer has received. The connection's thread adds them.
   private record Inbox(
       Channel channel,
       BlockingQueue<Tagged> delivered,
       AtomicBoolean cancelled,
       boolean isStream) {}
 
-  /// AMQP cannot ask for the type of a queue, but only a stream takes an offset.
+  /// Subscribes as a stream consumer, and falls back to a normal consumer. AMQP cannot query the
+  /// type of a queue, but only a stream accepts an offset.
   private Inbox subscribe(Connection connection, StreamOffset offset, Context context)
       throws IOException, InterruptedException {
     Channel channel = connection.createChannel();
@@ -106,7 +107,7 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock 
         throw channel.getCloseReason();
       }
       if (inbox.cancelled.get()) {
-        offset.onQueueMissing(); // it may be created again before the next attempt
+        offset.onQueueMissing(); // the queue may be recreated before the next attempt
 
         throw new IOException("the queue %s is gone".formatted(queue));
       }
@@ -116,14 +117,15 @@ record RabbitMqSource(Remote remote, String queue, Conversion conversion, Clock 
         BitSet rejected = context.publish(batch.stream().map(Tagged::arrival).toList());
         if (inbox.isStream && first.offset() >= 0) {
           offset.onPublished(first.offset(), batch.getLast().offset());
-          rejected.clear(); // a stream takes no rejections
+          rejected.clear(); // a stream does not support rejecting messages
         }
         acknowledge(channel, batch, rejected);
       }
     }
   }
 
-  /// Rejected messages go to the dead letter exchange of the queue, if it has one.
+  /// Acknowledges or rejects the messages. Rejected messages go to the queue's dead letter
+  /// exchange, if it has one.
   private static void acknowledge(Channel channel, List<Tagged> batch, BitSet rejected)
       throws IOException {
     for (int i : rejected.stream().toArray()) {

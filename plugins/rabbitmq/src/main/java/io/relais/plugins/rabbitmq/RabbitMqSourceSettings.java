@@ -11,7 +11,7 @@ import io.relais.spi.toolkit.ConnectionKeys;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A queue of RabbitMQ whose messages Relais publishes.
+/// The settings of a source that publishes the messages of a RabbitMQ queue.
 public record RabbitMqSourceSettings(
     @Key(
             value = "Address of the server: `amqp://HOST:PORT`, or `amqps://` for TLS.",

@@ -7,9 +7,9 @@ import java.util.Date;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// How far a source is in a stream queue. RabbitMQ does not remember that for AMQP consumers. The
-/// saved position is the next offset, or until the first message `@` and the time of the first
-/// connection.
+/// A source's position in a stream queue, which RabbitMQ does not track for AMQP consumers. The
+/// saved position is the next offset. Until the first message arrives, it is `@` followed by the
+/// time of the first connection.
 record StreamOffset(String queue, Source.Context context) {
   static final String HEADER = "x-stream-offset";
 
@@ -22,7 +22,7 @@ record StreamOffset(String queue, Source.Context context) {
     context.savePosition(queue + "\n" + position);
   }
 
-  /// The arguments of a consumer that continues.
+  /// Returns the consumer arguments for resuming at the saved position.
   Map<String, Object> arguments() {
     String saved = saved();
     if (saved == null) {
@@ -39,7 +39,7 @@ record StreamOffset(String queue, Source.Context context) {
     }
   }
 
-  /// All messages of a queue that is created later are new.
+  /// Saves offset 0, because all messages of a queue that is created later are new.
   void onQueueMissing() throws IOException, InterruptedException {
     save(0);
   }

@@ -11,16 +11,17 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/// Starts an election as soon as the leader cannot be reached. Ratis would wait for one to two
-/// timeouts. It begins with a pre-vote, which passes only if a majority doubts the leader. So a
-/// single node that is wrong disturbs nobody.
+/// Starts an election as soon as the leader is unreachable, whereas Ratis would wait for one to two
+/// timeouts. The election begins with a pre-vote, which passes only if a majority suspects that the
+/// leader is down. So a single node with a false suspicion causes no disruption.
 ///
-/// Owner: its monitor, which is never held while calling Ratis to stand.
+/// Owner: its monitor, which is never held while calling Ratis to start an election.
 final class Candidacy {
   private static final long DOUBT_NANOS = Duration.ofSeconds(2).toNanos();
   private static final long BETWEEN_DOUBTS_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /// The voters begin one after the other, so that they do not split the vote.
+  /// The delay between the voters' candidacies. They start one after another, so that they do not
+  /// split the vote.
   private static final long TURN_NANOS = Duration.ofMillis(400).toNanos();
 
   private static final long RETRY_NANOS = Duration.ofMillis(60).toNanos();
@@ -36,7 +37,8 @@ final class Candidacy {
     this.ratis = ratis;
   }
 
-  /// A node that has entries to apply could not serve as the leader before it has done so.
+  /// Whether the node has applied all committed entries. Until it has, it could not serve as the
+  /// leader.
   static boolean hasReplayed(RaftServer.Division division) {
     return division.getInfo().getLastAppliedIndex()
         >= division.getRaftLog().getLastCommittedIndex();
@@ -74,8 +76,8 @@ final class Candidacy {
     return doubted != null;
   }
 
-  /// Whether to grant a pre-vote that Ratis has refused, because it still counts on the leader. If
-  /// this node has the longer log, it stands itself.
+  /// Whether to grant a pre-vote that Ratis has refused because it still considers the leader
+  /// alive. If this node has the longer log, it becomes a candidate itself instead.
   synchronized boolean supports(RaftServer.Division division, RequestVoteRequestProto preVote) {
     if (!doubts(division)) {
       return false;
@@ -88,7 +90,8 @@ final class Candidacy {
     return isUpToDate;
   }
 
-  /// Call this often while it [#doubts].
+  /// Starts an election if it is this node's turn. Call this frequently while [#doubts] returns
+  /// true.
   void poll(RaftServer.Division division) {
     if (isTurn(division)) {
       synchronized (division) {
@@ -109,7 +112,7 @@ final class Candidacy {
     long now = System.nanoTime();
     long jitter = ThreadLocalRandom.current().nextLong(RETRY_NANOS);
     long term = division.getInfo().getCurrentTerm();
-    if (term != seenTerm) { // an election is under way
+    if (term != seenTerm) { // an election is in progress
       seenTerm = term;
       standsAtNanos = now + TURN_NANOS + 4 * jitter;
     }

@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The connections of Ratis to the other nodes. They use the current addresses, not those in the
-/// log, so that a cluster can move without a majority at the old ones.
+/// Ratis's connections to the other nodes. They use the current addresses instead of those in the
+/// log, so that a cluster can move without needing a quorum at its old addresses.
 ///
 /// Owner: any thread.
 final class Connections implements RaftServerRpc {
@@ -44,10 +44,11 @@ final class Connections implements RaftServerRpc {
   private final RaftRequestHandler addressee;
   private final Set<Line> accepted = ConcurrentHashMap.newKeySet();
 
-  /// One for each member. With handshakes, a vote could take longer than its election.
+  /// One idle connection per member, kept for reuse. With a new handshake, a vote request could
+  /// take longer than the election.
   private final Map<String, Line> idle = new ConcurrentHashMap<>();
 
-  private @Nullable Closeable grpc; // under the lock
+  private @Nullable Closeable grpc; // guarded by the lock
   private volatile boolean closed;
 
   Connections(RaftServer server, Consensus.Settings settings, Candidacy candidacy) {
@@ -71,9 +72,10 @@ final class Connections implements RaftServerRpc {
             });
   }
 
-  /// Starts gRPC if a member needs it. It then runs until the log closes.
+  /// Starts the gRPC server if a member on an older release needs it. The server then runs until
+  /// the log closes.
   ///
-  /// @throws LogException if its port is in use
+  /// @throws LogException if the gRPC port is in use
   synchronized void serveOlderMembers() {
     if (grpc == null && !closed && !settings.links().older().isEmpty()) {
       grpc = GrpcServer.start(server, addressee, settings);
@@ -86,7 +88,7 @@ final class Connections implements RaftServerRpc {
         : settings.links().open(member);
   }
 
-  /// The member has restarted or moved.
+  /// Closes the idle connection to a member that has restarted or moved.
   void forget(String member) {
     Line line = idle.remove(member);
     if (line != null) {
@@ -100,7 +102,7 @@ final class Connections implements RaftServerRpc {
     if (idleLine != null) {
       try {
         return ask(member, idleLine, request);
-      } catch (InterruptedIOException e) { // it is too late for another attempt
+      } catch (InterruptedIOException e) { // timed out, so it is too late for another attempt
         throw e;
       } catch (IOException e) {
         LOG.debug("The idle connection to {} has ended: {}", member, e.toString());
@@ -131,7 +133,7 @@ final class Connections implements RaftServerRpc {
     if (request.getPreVote() && !Candidacy.hasReplayed(division)) {
       throw new IOException("This node is still applying its log");
     }
-    voteFile.sync(division); // it has voted for itself
+    voteFile.sync(division); // persist this node's vote for itself
     return Frame.read(ask(head, Frame.VOTE.with(request)), RequestVoteReplyProto.parser());
   }
 

@@ -12,11 +12,11 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Notices a disk that hangs. Its node still sends heartbeats, so as the leader it would stop the
-/// cluster for good. It then asks a follower to take over, if the followers are a majority without
-/// it and their disks work.
+/// Detects a stalled disk. A node with a stalled disk still sends heartbeats, so as the leader, it
+/// would block the cluster indefinitely. This class then asks a follower to take over, if the
+/// followers form a majority without this node and their disks work.
 ///
-/// Owner: the thread that watches the log. It takes no lock of Ratis, because the holder may be
+/// Owner: the thread that watches the log. It takes no Ratis lock, because the lock's holder may be
 /// waiting for the disk. Any thread may call [#onSync] and [#waited].
 final class DiskWatch {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
@@ -24,7 +24,7 @@ final class DiskWatch {
   private static final Duration APPLY_MAX = Duration.ofSeconds(5);
   private static final Duration REMEMBERED = Duration.ofSeconds(5);
 
-  /// Measures how long an index has stood still although it should move.
+  /// Measures how long an index has not advanced although it should have.
   private static final class Standstill {
     private long index;
     private long sinceNanos;
@@ -51,12 +51,12 @@ final class DiskWatch {
     this.followers = followers;
   }
 
-  /// The log begins to sync its entries up to this one.
+  /// Called when the log starts to sync its entries up to the given index.
   void onSync(long index) {
     syncing = index;
   }
 
-  /// The longest wait for the disk in the last seconds.
+  /// Returns the longest wait for the disk in the last few seconds.
   Duration waited() {
     return waited;
   }
@@ -81,12 +81,13 @@ final class DiskWatch {
     }
   }
 
-  /// The followers that have most of the log, as many as a majority needs; empty if there are
-  /// fewer.
+  /// Returns the most up-to-date followers, as many as are needed for a majority, or an empty list
+  /// if too few are responsive.
   private List<FollowerInfo> bestMajority(RaftServer.Division division) {
     var voters = division.getRaftConf().getCurrentPeers();
     int majority = voters.size() / 2 + 1;
-    record Match(FollowerInfo follower, long index) {} // the index moves while this sorts
+    // copies the index, which can change during the sort
+    record Match(FollowerInfo follower, long index) {}
     List<FollowerInfo> best =
         followers.all().stream()
             .filter(
@@ -117,7 +118,7 @@ final class DiskWatch {
         .setId(division.getMemberId().getGroupId().toByteString());
     try {
       division.getRaftServer().getServerRpc().startLeaderElection(request.build());
-      // Only now, because the output may go to the same disk.
+      // Log only after the request, because the log output may go to the stalled disk.
       LOG.warn(
           "The disk of this node is stalled or very slow, so {} was asked to become the leader",
           to.getId());

@@ -5,8 +5,8 @@ import java.util.TimerTask;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// A timer that has a thread only while it has tasks. It replaces the eight of Ratis, which would
-/// stay until the JVM ends.
+/// A timer that has a thread only while it has tasks. It replaces Ratis's eight timers, whose
+/// threads would run until the JVM exits.
 ///
 /// Owner: any thread.
 final class EndingTimer extends Timer {
@@ -16,12 +16,12 @@ final class EndingTimer extends Timer {
 
   EndingTimer() {
     super(true);
-    cancel(); // ends the thread of the class above
+    cancel(); // stops the thread that the superclass has started
     threads.setKeepAliveTime(1, TimeUnit.SECONDS);
     threads.allowCoreThreadTimeOut(true);
   }
 
-  /// Ratis calls no other method.
+  /// This is the only `Timer` method that Ratis calls.
   @Override
   public void schedule(TimerTask task, long delayMillis) {
     threads.schedule(task, delayMillis, TimeUnit.MILLISECONDS);

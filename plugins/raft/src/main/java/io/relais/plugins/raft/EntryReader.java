@@ -11,20 +11,22 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the entries of an open log, for the replica and for followers. An entry that has left the
-/// cache is read on its own, and is not cached again. Ratis would load the entry's whole segment,
-/// and needs five times the size of the largest entry to do so.
+/// Reads the entries of an open log, for the replica and for followers. An entry that has been
+/// evicted from the cache is read individually, and is not cached again. Ratis would load the
+/// entry's whole segment, which takes five times the size of the largest entry in memory.
 ///
 /// Owner: any thread.
 ///
-/// Limits: a batch has at most [#BATCH_ENTRIES_MAX] entries and [RaftSettings#ENTRY_BYTES_MAX].
+/// Limits: a batch has at most [#BATCH_ENTRIES_MAX] entries and [RaftSettings#ENTRY_BYTES_MAX]
+/// bytes.
 final class EntryReader {
-  /// A follower whose write queue is full holds a lock that its writer needs to respond, so all
-  /// requests in flight must fit into half of that queue.
+  /// The maximum number of entries in a batch. When a follower's write queue is full, the follower
+  /// holds a lock that its log writer needs in order to respond. So all requests in flight must fit
+  /// into half of that queue.
   static final int BATCH_ENTRIES_MAX =
       RaftSettings.QUEUED_ENTRIES_MAX / 2 / InFlightRequests.APPENDS_MAX;
 
-  /// Where an entry is.
+  /// The location of an entry: in the cache or on disk.
   sealed interface Location {}
 
   record Cached(LogEntryProto entry) implements Location {}
@@ -35,8 +37,9 @@ final class EntryReader {
   private final LongFunction<@Nullable Location> locations;
   private final long batchBytes;
 
-  /// @param locations returns null for an index that is not in the log
-  /// @param heapBytes a batch ends with the entry that reaches a thirty-second of this size
+  /// @param locations finds an entry by index, and returns null if the index is not in the log
+  /// @param heapBytes the heap size. A batch ends with the entry that brings it to 1/32 of this
+  ///   size
   EntryReader(LongFunction<@Nullable Location> locations, long heapBytes) {
     this.locations = locations;
     this.batchBytes = heapBytes / 32;
@@ -69,7 +72,8 @@ final class EntryReader {
     }
   }
 
-  /// The entries for one request to a follower. If `first` is below `end`, there is at least one.
+  /// Reads the entries for one request to a follower. Returns at least one entry if `first` is less
+  /// than `end`.
   ///
   /// @param end the index after the log's last entry
   List<LogEntryProto> readBatch(long first, long end) throws RaftLogIOException {

@@ -14,16 +14,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One connection that carries entries, commits and heartbeats to a follower. Whoever has a small
-/// request writes it at once, which saves a switch of threads. Whatever could block is left to the
-/// thread of the [Sender].
+/// One connection that carries entries, commit notices and heartbeats to a follower. A thread that
+/// has a small request writes it directly, which saves a thread switch. Any write that could block
+/// is left to the [Sender]'s thread.
 ///
-/// Owner: the sender's thread. Any thread may call [#trySend] and [#abort]. Its own thread reads
-/// the answers.
+/// Owner: the sender's thread. Any thread may call [#trySend] and [#abort]. The stream has its own
+/// thread for reading responses.
 final class EntryStream implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EntryStream.class);
 
-  /// Older entries may have to be read from the disk.
+  /// The maximum number of unsent entries that [#trySend] handles. Older entries may have to be
+  /// read from disk.
   private static final int NEW_ENTRIES_MAX = 4;
 
   final InFlightRequests unanswered = new InFlightRequests();
@@ -33,11 +34,13 @@ final class EntryStream implements AutoCloseable {
   private final Timestamp opened = Timestamp.currentTime();
   private final ReentrantLock writing = new ReentrantLock();
 
-  /// Guards the follower's next index, together with what is unanswered. Never held in a write.
+  /// The lock that guards the follower's next index and the in-flight requests together. It is
+  /// never held during a write.
   private final Object position = new Object();
 
-  private @Nullable Made held; // under `writing`: too large for the thread that made it
-  private volatile long told = -1; // the last commit that was sent
+  // guarded by `writing`; too large to send without blocking the thread that built it
+  private @Nullable Made held;
+  private volatile long told = -1; // the last commit index that was sent
   private volatile boolean hasEnded;
 
   private record Made(Frame kind, AppendEntriesRequestProto request) {}
@@ -49,9 +52,9 @@ final class EntryStream implements AutoCloseable {
     Thread.ofPlatform().daemon().name("relais-log-to-" + follower.getId()).start(this::read);
   }
 
-  /// Never waits for the network.
+  /// Sends what can be sent without blocking on the network.
   ///
-  /// @return false if something is left for [#sendAll]
+  /// @return false if something is left for [#sendAll] to send
   boolean trySend() {
     long behind = sender.getRaftLog().getNextIndex() - follower.getNextIndex();
     if (!(behind > 0 && unanswered.hasRoom()) && !owesCommit()) {
@@ -117,14 +120,15 @@ final class EntryStream implements AutoCloseable {
             opened.elapsedTimeMs());
         return new Made(Frame.APPEND, request);
       } catch (IllegalArgumentException
-          | IllegalStateException e) { // the log has closed, or was shortened
+          | IllegalStateException e) { // the log was closed or truncated
         throw new IOException(e);
       }
     }
   }
 
-  /// Ratis itself tells of a commit with the next entry or heartbeat, so clients of the follower
-  /// would wait for up to half a second.
+  /// Builds a commit notice, or returns null if none is due. Ratis itself only reports a commit
+  /// with the next entry or heartbeat, so the follower's clients would wait for up to half a
+  /// second.
   private @Nullable Made notice() {
     if (!owesCommit()) {
       return null;
@@ -139,7 +143,8 @@ final class EntryStream implements AutoCloseable {
     return usableCommit() > told && unanswered.matches();
   }
 
-  /// The follower can only apply what it has on its disk.
+  /// Returns the commit index, capped at the follower's match index, because the follower can only
+  /// apply entries that are on its disk.
   private long usableCommit() {
     return Math.min(sender.getRaftLog().getLastCommittedIndex(), follower.getMatchIndex());
   }
@@ -192,8 +197,8 @@ final class EntryStream implements AutoCloseable {
     sender.getEventAwaitForSignal().signal();
   }
 
-  /// Unconfirmed entries are sent again even if they have arrived, because the answer to a
-  /// heartbeat confirms none.
+  /// Closes the connection and rewinds the follower's next index. Unconfirmed entries are sent
+  /// again even if they have arrived, because a heartbeat response does not confirm any entries.
   @Override
   public void close() {
     abort();

@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.jspecify.annotations.Nullable;
 
-/// The senders of the leader. It can contain those of former members and terms.
+/// The leader's senders, one per follower. Senders for former members and from earlier terms may
+/// still be included.
 ///
 /// Owner: any thread.
 final class Followers {
@@ -25,7 +26,8 @@ final class Followers {
     return Optional.ofNullable(senders.get(member));
   }
 
-  /// Cheap enough for each entry.
+  /// Whether any follower has not responded for at least `time`. Cheap enough to call for every
+  /// entry.
   boolean isAnySilentFor(Duration time) {
     for (Sender sender : senders.values()) {
       if (sender.getFollower().getLastRpcResponseTime().elapsedTimeMs() >= time.toMillis()) {
@@ -43,7 +45,8 @@ final class Followers {
     readFailure.set(cause);
   }
 
-  /// Why a sender could not read its entries since the last call; null if all could.
+  /// Returns and clears the last error that a sender got when reading entries, or null if there was
+  /// none since the last call.
   @Nullable Throwable takeReadFailure() {
     return readFailure.getAndSet(null);
   }

@@ -7,11 +7,11 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
-/// The kinds of frames between logs. A frame is the position of its kind in this list, as one byte,
-/// and a message of Ratis. An answer has the kind of its request.
+/// The kinds of frames that the nodes' logs exchange. A frame consists of the ordinal of its kind,
+/// as one byte, followed by a Ratis message. A response has the same kind as its request.
 enum Frame {
   APPEND,
-  /// An append without entries that tells of a commit, and needs no answer.
+  /// An append request without entries that announces a commit and needs no response.
   NOTICE,
   VOTE,
   CHECKPOINT,

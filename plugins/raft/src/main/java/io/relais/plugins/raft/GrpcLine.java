@@ -28,15 +28,15 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/// A connection to a member up to version 1.0. It turns frames into calls of gRPC. Such a member
-/// also answers a [Frame#NOTICE].
+/// A connection to a member that runs version 1.0 or earlier. It translates frames into gRPC calls.
+/// Unlike newer members, such a member also responds to a [Frame#NOTICE].
 ///
-/// Limits: gRPC buffers all that is sent. The sender's [InFlightRequests] bounds that.
+/// Limits: gRPC buffers everything that is sent. The sender's [InFlightRequests] limits the amount.
 final class GrpcLine implements Line {
   private final ManagedChannel channel;
   private final RaftServerProtocolServiceStub calls;
   private final BlockingQueue<CompletableFuture<byte[]>> answers = new LinkedBlockingQueue<>();
-  private @Nullable StreamObserver<AppendEntriesRequestProto> appends; // under the lock
+  private @Nullable StreamObserver<AppendEntriesRequestProto> appends; // guarded by `this`
 
   private GrpcLine(ManagedChannel channel) {
     this.channel = channel;

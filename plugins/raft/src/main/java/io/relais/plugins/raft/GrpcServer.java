@@ -21,7 +21,8 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.util.SizeInBytes;
 
-/// Answers members up to version 1.0 during an upgrade. Only this class and [GrpcLine] load gRPC.
+/// Serves members that run version 1.0 or earlier during an upgrade. Only this class and [GrpcLine]
+/// load gRPC.
 final class GrpcServer {
   private GrpcServer() {}
 
@@ -65,7 +66,8 @@ final class GrpcServer {
             });
   }
 
-  /// Ratis would end the process with a stack trace.
+  /// Checks that the port is free. If it is in use, Ratis would exit the process with a stack
+  /// trace.
   private static void requireFree(InetSocketAddress bind) {
     try (var probe = new ServerSocket()) {
       probe.setReuseAddress(true);

@@ -4,29 +4,31 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/// What a [Sender] has written to one connection, and the follower has not answered.
+/// The requests that a [Sender] has written to one connection and that the follower has not yet
+/// responded to.
 ///
-/// Owner: its monitor, under which nothing waits.
+/// Owner: guarded by its monitor. Nothing blocks while holding the monitor.
 final class InFlightRequests {
-  /// Stands for the first entry of a request that has none.
+  /// The value of `firstEntry` for a request without entries.
   static final long NO_ENTRY = -1;
 
   static final int APPENDS_MAX = 8;
   private static final int BYTES_MAX = 1 << 20;
 
-  /// Less than the buffer of a socket.
+  /// A size that is smaller than a socket's buffer.
   private static final int BUFFERED_BYTES = 16 << 10;
 
   private static final long SILENCE_MILLIS = 4_000;
   private static final int SLOWEST_BYTES_PER_MILLI = 20;
 
-  /// @param end the bytes of the connection, up to and including this request
+  /// @param end the total number of bytes written to the connection, up to and including this
+  ///   request
   private record Request(long firstEntry, long end) {}
 
   private final Map<Long, Request> requests = new HashMap<>();
-  private int appends; // requests with entries
+  private int appends; // number of in-flight requests that contain entries
   private long written;
-  private long read; // by the follower
+  private long read; // bytes that the follower is known to have read
   private long silentSinceMillis;
   private boolean isHeard;
   private boolean matches;
@@ -44,9 +46,10 @@ final class InFlightRequests {
     written += bytes;
   }
 
-  /// After a refusal, the requests behind it will be refused too, so they are forgotten.
+  /// Records a response. If the follower has rejected the request, it will also reject the later
+  /// ones, so all in-flight requests are discarded.
   ///
-  /// @return the first entry of the request; empty: it was forgotten
+  /// @return the index of the request's first entry, or empty if the request was already discarded
   synchronized OptionalLong onAnswer(long call, boolean isAccepted, long nowMillis) {
     silentSinceMillis = nowMillis;
     isHeard = true;
@@ -64,7 +67,7 @@ final class InFlightRequests {
     return OptionalLong.of(request.firstEntry);
   }
 
-  /// Whether the follower has accepted the last request that it has answered.
+  /// Whether the follower's last response was an acceptance.
   synchronized boolean matches() {
     return matches;
   }
@@ -73,7 +76,8 @@ final class InFlightRequests {
     return appends > 0;
   }
 
-  /// Where the next connection must begin; empty: behind all that was written.
+  /// Returns the index of the first unconfirmed entry, where the next connection must start.
+  /// Returns empty if the next connection can continue after all written entries.
   synchronized OptionalLong firstEntry() {
     return requests.values().stream()
         .mapToLong(Request::firstEntry)
@@ -85,12 +89,13 @@ final class InFlightRequests {
     return appends == 0 ? isHeard : matches && appends < APPENDS_MAX && written - read < BYTES_MAX;
   }
 
-  /// Whether the socket takes all of it without blocking.
+  /// Whether all unconfirmed bytes fit into the socket's buffer, so that a write does not block.
   synchronized boolean fitsBuffer() {
     return written - read <= BUFFERED_BYTES;
   }
 
-  /// After a partition, TCP can wait for minutes before it tries again.
+  /// Whether the follower has not responded for too long. This timeout is needed because, after a
+  /// network partition, TCP can wait for minutes before it retransmits.
   synchronized boolean isOverdue(long nowMillis) {
     return !requests.isEmpty()
         && nowMillis - silentSinceMillis

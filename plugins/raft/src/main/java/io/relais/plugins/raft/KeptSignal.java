@@ -5,8 +5,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.util.AwaitForSignal;
 
-/// Wakes a thread of Ratis. Its own signal is lost if the thread has looked for work and is not
-/// waiting yet. An entry then waits for the next one, or for up to half a second.
+/// A signal for waking a Ratis thread, which stays set until the thread waits. Ratis's own signal
+/// is lost if the thread has checked for work but is not waiting yet. An entry is then delayed
+/// until the next entry, or for up to half a second.
 ///
 /// Owner: one thread waits, and any thread signals.
 final class KeptSignal extends AwaitForSignal {
@@ -14,7 +15,8 @@ final class KeptSignal extends AwaitForSignal {
 
   private final long waitNanosMin;
 
-  /// @param waitMin for a thread that looks often only because it could miss a signal
+  /// @param waitMin the minimum timeout of a timed wait, for a thread that polls frequently only
+  ///   because it could miss a signal
   KeptSignal(Duration waitMin) {
     super("relais");
     waitNanosMin = waitMin.toNanos();

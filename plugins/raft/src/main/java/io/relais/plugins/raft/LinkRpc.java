@@ -11,7 +11,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
-/// Gives Ratis the [Connections] as its transport. Ratis creates it by its name.
+/// Makes Ratis use [Connections] as its transport. Ratis instantiates this class by name.
 public final class LinkRpc implements RpcType {
   private static final String FACTORY = "relais.factory";
 

@@ -8,11 +8,12 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the files of a [RaftLog] that is not open. That needs no leader, and changes nothing.
+/// Reads the files of a [RaftLog] that is not open. Reading needs no leader and does not modify the
+/// files.
 public final class LogFiles implements Consensus.StoredLog {
   private final Path root;
 
-  /// @param folder as in [Consensus.Settings]
+  /// @param folder the log's folder, as given in [Consensus.Settings]
   public LogFiles(Path folder, UUID cluster) {
     this.root = folder.resolve(cluster.toString());
   }

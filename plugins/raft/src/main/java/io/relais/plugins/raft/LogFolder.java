@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
 
-/// The folder in which Ratis keeps the files of the log. Ratis syncs the files, but not their
-/// names: on some file systems, a power cut could remove a whole file of acknowledged entries. It
-/// also does not sync a file that it has shortened, or that it finds at a start.
+/// The folder in which Ratis keeps the log files. Ratis syncs the files but not their directory
+/// entries, so on some file systems a power failure could remove a whole file of acknowledged
+/// entries. Ratis also does not sync a file that it has truncated, or that it finds at startup.
 ///
-/// Owner: the thread that opens the log, then the one that writes it.
+/// Owner: the thread that opens the log, then the thread that writes the log.
 final class LogFolder {
   private final Path folder;
   private final FolderChanges changes;
@@ -24,25 +24,28 @@ final class LogFolder {
     this.changes = new FolderChanges(folder, System::nanoTime);
   }
 
-  /// Syncs the names of the files if there may be new ones. Costs one look at the folder otherwise.
+  /// Syncs the directory if it may contain new files. Otherwise, the only cost is one check of the
+  /// directory for changes.
   void sync() throws IOException {
     if (!areParentsSynced) {
-      // It is two levels below the folder of the log, and Ratis has created both.
+      // This folder is two levels below the log's folder, and Ratis has created both levels.
       PrivateFiles.sync(folder.resolve("../.."));
       PrivateFiles.sync(folder.resolve(".."));
       areParentsSynced = true;
     }
     changes.ifChanged(
         () -> {
-          // First the names. A truncated file next to its deleted successors would look like a gap.
+          // Sync the directory first. Otherwise, deleted segments could reappear after a truncated
+          // one, which would look like a gap.
           PrivateFiles.sync(folder);
           syncNewFiles();
         });
   }
 
-  /// A process that was killed can leave entries that it wrote and never synced. The next one reads
-  /// them from the cache of the system, and tells the leader that it has them. A shortened file has
-  /// a new name, so it is synced here too.
+  /// Syncs the segment files that have not been synced under their current name. A killed process
+  /// can leave entries that it wrote but never synced. The next process reads them from the page
+  /// cache, and reports to the leader that it has them. A truncated file gets a new name, so it is
+  /// synced here too.
   private void syncNewFiles() throws IOException {
     Set<Path> now = new HashSet<>();
     try (var files = Files.newDirectoryStream(folder, RaftLog.SEGMENT + "*")) {

@@ -14,15 +14,15 @@ import java.util.Properties;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
-/// Checks the files of a closed log, and changes none. Ratis votes by its last entry, so a node
-/// that has lost confirmed entries could elect a leader that lacks them. A node that has lost the
-/// record of its votes could vote twice in a term. Each check throws a [LogException] if it finds
-/// damage.
+/// Checks the files of a closed log without modifying them. Ratis decides how to vote based on its
+/// last entry, so a node that has lost confirmed entries could elect a leader that lacks them. A
+/// node that has lost the record of its votes could vote twice in a term. Each check throws a
+/// [LogException] if it finds damage.
 ///
 /// Owner: the thread that starts the node.
 final class LogInspection {
   private final Path folder;
-  private long stored; // the last entry that was certainly synced and committed
+  private long stored; // index of the last entry that is known to have been synced and committed
   private long storedTerm;
   private boolean hasSegments;
   private final Map<Long, List<String>> votersByIndex = new HashMap<>();
@@ -33,7 +33,7 @@ final class LogInspection {
     stored = SyncedMark.read(root);
   }
 
-  /// @return what is intact of each segment
+  /// @return the intact part of each segment
   List<Segment.Contents> checkEntries(Expected expected) throws IOException {
     stored = Math.max(stored, Math.max(expected.checkpoint(), expected.applied()));
     List<Segment> segments = Segment.allIn(folder);
@@ -85,7 +85,7 @@ final class LogInspection {
   void checkVotes(boolean hasJoined) throws IOException {
     Path file = folder.resolve("raft-meta");
     if (Files.notExists(file)) {
-      // The checkpoint that a cluster is created with has the index 0.
+      // A new cluster starts with a checkpoint at index 0, so only a higher index counts.
       if (hasJoined || hasSegments || stored > 0) {
         throw damage("the record of its votes, %s, is missing".formatted(file));
       }
@@ -105,8 +105,8 @@ final class LogInspection {
     }
   }
 
-  /// Checks the file with the voters. Ratis needs it when the log has lost their entry to
-  /// compaction.
+  /// Checks the file that lists the voters. Ratis needs this file once compaction has removed the
+  /// configuration entry from the log.
   void checkVoters(boolean hasJoined) throws IOException {
     Path file = folder.resolve("raft-meta.conf");
     boolean isIntact =

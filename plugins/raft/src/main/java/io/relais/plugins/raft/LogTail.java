@@ -10,17 +10,19 @@ import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Removes what a crash has left at the end of a segment, because Ratis refuses such a file. A
-/// power cut can leave any part of what was written after the last sync. The node has not confirmed
-/// these entries to anyone, so it can drop them.
+/// Removes the incomplete data that a crash has left at the end of a segment, because Ratis rejects
+/// such a file. After a power failure, any part of the data written since the last sync may remain.
+/// The node has not confirmed these entries to anyone, so it can drop them.
 ///
-/// Damage can look exactly like a power cut, so the log must pass the [LogInspection] first.
+/// Corruption can look exactly like the result of a power failure, so the log must pass the
+/// [LogInspection] first.
 final class LogTail {
   private static final Logger LOG = LoggerFactory.getLogger(LogTail.class);
 
   private LogTail() {}
 
-  /// Syncs each change, or the next power cut could mix the old rest with new entries.
+  /// Truncates a segment to its intact entries. Each change is synced, because otherwise the next
+  /// power failure could mix the removed data with new entries.
   static void repair(Segment.Contents intact) throws IOException {
     Segment segment = intact.segment();
     Path file = segment.file();

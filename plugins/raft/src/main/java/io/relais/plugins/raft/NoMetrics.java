@@ -13,8 +13,8 @@ import org.apache.ratis.metrics.RatisMetricRegistry;
 import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
-/// Switches the metrics of Ratis off. Nobody reads them, and they would update a dozen histograms
-/// for each entry. Ratis finds it as a service.
+/// Disables Ratis's metrics. Nothing reads them, and they would update a dozen histograms for each
+/// entry. Ratis finds this class through the service loader.
 public final class NoMetrics extends MetricRegistries {
   private record Registry(MetricRegistryInfo info) implements RatisMetricRegistry, LongCounter {
     @Override

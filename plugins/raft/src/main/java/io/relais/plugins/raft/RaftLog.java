@@ -49,8 +49,9 @@ import org.slf4j.event.Level;
 /// The log of a cluster, kept by Apache Ratis. All nodes are members of a single Raft group.
 public final class RaftLog implements Consensus.Log {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
-  static final String SEGMENT = "log_"; // as Ratis names its files
-  private static final long TRANSFER_MILLIS = 3_000; // the log takes no entries meanwhile
+  static final String SEGMENT = "log_"; // the prefix of Ratis's segment file names
+  // the log accepts no entries during a leadership transfer
+  private static final long TRANSFER_MILLIS = 3_000;
   private static final long CHECKPOINT_MILLIS = 60_000;
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long IN_DOUBT_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -71,10 +72,10 @@ public final class RaftLog implements Consensus.Log {
   private volatile boolean closed;
   private volatile @Nullable Throwable readFailure;
 
-  /// Opens the log, and starts to pass its entries to the replica.
+  /// Opens the log and starts passing its entries to the replica.
   ///
-  /// @param failed called if the log cannot continue. The process must then end at once. After a
-  ///   failed write, a running log would damage the record of its votes
+  /// @param failed called if the log cannot continue. The process must then exit immediately,
+  ///   because a log that keeps running after a failed write would corrupt the record of its votes
   /// @throws LogException if the log cannot be opened
   public RaftLog(Settings settings, Replica replica, Consumer<Throwable> failed) {
     this.settings = settings;
@@ -144,7 +145,8 @@ public final class RaftLog implements Consensus.Log {
         candidacy.poll(division);
         disk.poll(division);
         connections.serveOlderMembers();
-      } catch (LogException e) { // the newer members may need this node
+        // keep running, because members with a newer version may need this node
+      } catch (LogException e) {
         if (!hasWarned) {
           LOG.error("{}. The node keeps trying", e.getMessage());
         }
@@ -159,14 +161,15 @@ public final class RaftLog implements Consensus.Log {
     }
   }
 
-  /// Deletes all entries of a closed log. The record of votes stays.
+  /// Deletes all entries of a closed log, but keeps the record of its votes.
   public static void empty(Path folder) throws IOException {
     try (Stream<Path> files = Files.walk(folder)) {
       for (Path file : files.toList()) {
         String name = file.getFileName().toString();
         if (name.startsWith(SEGMENT) || name.equals(SyncedMark.FILE)) {
           Files.delete(file);
-          PrivateFiles.sync(file.resolveSibling(".")); // old entries must not come back
+          // old entries must not reappear after a crash
+          PrivateFiles.sync(file.resolveSibling("."));
         }
       }
     }
@@ -194,7 +197,8 @@ public final class RaftLog implements Consensus.Log {
     return leader == null || isListeningInVain() ? null : leader.toString();
   }
 
-  /// A voter forgets a silent leader when it begins an election. A listener never does that.
+  /// Whether this node is a listener (a non-voter) whose leader has been silent for too long. A
+  /// voter forgets a silent leader when it starts an election, but a listener never starts one.
   private boolean isListeningInVain() {
     return division.getInfo().isListener()
         && division
@@ -232,7 +236,7 @@ public final class RaftLog implements Consensus.Log {
     return failure == null ? null : "The cluster log cannot be read: " + failure.getMessage();
   }
 
-  /// Only the innermost exception says what is wrong with the disk.
+  /// Returns the innermost cause, because only that exception describes the disk problem.
   static Throwable rootCause(Throwable failure) {
     Throwable cause = failure.getCause();
     return cause == null ? failure : rootCause(cause);
@@ -285,8 +289,9 @@ public final class RaftLog implements Consensus.Log {
   @Override
   public boolean append(byte[] entry) {
     if (hasLostMajority()) {
-      // Ratis checks its majority only after an election timeout without new entries. Entries that
-      // are sent again and again would keep this node the leader forever.
+      // A Ratis leader only checks whether it still has a majority after an election timeout
+      // without new entries. Entries that are retried continually would therefore keep this node
+      // the leader forever.
       return false;
     }
     RaftClientRequest request =
@@ -299,8 +304,9 @@ public final class RaftLog implements Consensus.Log {
             .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)))
             .build();
     try {
-      // It returns when the entry is appended. Only a refusal is known by then.
-      // The server would pass it to the division on another thread, and wait for that.
+      // The call returns once the entry is appended, and at that point only a rejection is known.
+      // Call the division directly, because the server would hand the request to another thread and
+      // wait for that thread.
       RaftClientReply early =
           ((RaftClientAsynchronousProtocol) division)
               .submitClientRequestAsync(request)
@@ -394,7 +400,7 @@ public final class RaftLog implements Consensus.Log {
   @Override
   public void onBack(String node) {
     connections.forget(node);
-    LockSupport.unpark(watcher); // it may run an older version
+    LockSupport.unpark(watcher); // the node may now be running an older version
   }
 
   @Override

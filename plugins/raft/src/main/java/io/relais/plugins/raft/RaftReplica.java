@@ -61,7 +61,8 @@ final class RaftReplica extends BaseStateMachine {
     division = server.getDivision(group);
     Path root = storage.getStorageDir().getRoot().toPath();
     Path entries = storage.getStorageDir().getCurrentDir().toPath();
-    // The node may have waited for its peers for a long time since it has inspected its files.
+    // Inspect the files again, because the node may have waited a long time for its peers since the
+    // first inspection.
     long checkpoint = replica.newestCheckpoint().index();
     for (Segment.Contents intact :
         new LogInspection(root).checkEntries(new Expected(checkpoint, checkpoint, -1))) {
@@ -71,7 +72,7 @@ final class RaftReplica extends BaseStateMachine {
     folder.sync();
     getLifeCycle()
         .startAndTransition(() -> setLastAppliedTermIndex(termIndex(replica.newestCheckpoint())));
-    // Not next to the entries, where each change would make LogFolder sync.
+    // Keep the mark outside the folder of the entries, where each update would make LogFolder sync.
     mark =
         new SyncedMark(
             root, () -> getLastAppliedTermIndex().getIndex(), e -> notifyLogFailed(e, null));
@@ -92,7 +93,7 @@ final class RaftReplica extends BaseStateMachine {
           new Position(entry.getTerm(), entry.getIndex()),
           entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
     } catch (RuntimeException | Error e) {
-      // Ratis would write a line about it and go on with the next entry.
+      // Ratis would only log the error and continue with the next entry.
       failed.accept(new LogException("An entry of the log could not be applied: " + e, e));
       return CompletableFuture.failedFuture(e);
     }
@@ -121,7 +122,7 @@ final class RaftReplica extends BaseStateMachine {
     }
   }
 
-  /// Any thread.
+  /// May be called from any thread.
   @Override
   public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
     Throwable root = RaftLog.rootCause(cause);
@@ -131,8 +132,8 @@ final class RaftReplica extends BaseStateMachine {
 
   // ---- checkpoints
 
-  /// Ratis deletes entries up to the returned position. After a restart, it continues after the
-  /// position that [#getLatestSnapshot] returns.
+  /// Creates a checkpoint. Ratis deletes the entries up to the returned index. After a restart,
+  /// Ratis continues after the position that [#getLatestSnapshot] returns.
   @Override
   public long takeSnapshot() {
     return replica.makeCheckpoint().index();
@@ -152,11 +153,12 @@ final class RaftReplica extends BaseStateMachine {
 
     @Override
     public List<FileInfo> getFiles() {
-      return List.of(); // Ratis does not send them
+      return List.of(); // Ratis does not transfer the checkpoint's files
     }
   }
 
-  /// The leader has already deleted the entries that this node needs next.
+  /// Called when the leader has already deleted the entries that this node needs next. Fetches the
+  /// leader's checkpoint.
   @Override
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RoleInfoProto role, TermIndex firstInLog) {
@@ -165,7 +167,7 @@ final class RaftReplica extends BaseStateMachine {
         () -> {
           try {
             replica.fetchCheckpoint(leader);
-            return null; // Ratis asks again, until the log is closed
+            return null; // Ratis keeps calling this method until the log is closed
           } catch (Exception e) {
             LOG.warn("The checkpoint of {} could not be fetched: {}", leader, e.toString());
             throw new CompletionException(e);

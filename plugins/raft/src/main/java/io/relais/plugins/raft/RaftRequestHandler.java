@@ -20,8 +20,8 @@ import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Passes the requests of other nodes to Ratis, with the checks that it lacks. Requests for a vote
-/// go on to [Votes]. Answers wait for the [VoteFile].
+/// Passes requests from other nodes to Ratis, and adds checks that Ratis lacks. Vote requests are
+/// passed to [Votes]. A response is not sent until the [VoteFile] is synced.
 ///
 /// Owner: the threads that read the connections.
 final class RaftRequestHandler {
@@ -32,8 +32,8 @@ final class RaftRequestHandler {
   private final VoteFile voteFile;
   private final Votes votes;
 
-  /// Ratis checks entries and appends them in two steps. Those of another connection must not come
-  /// between.
+  /// Serializes appends. Ratis checks and appends entries in two separate steps, and entries from
+  /// another connection must not be appended in between.
   private final ReentrantLock appending = new ReentrantLock();
 
   RaftRequestHandler(RaftServer server, VoteFile voteFile, Candidacy candidacy) {
@@ -42,13 +42,13 @@ final class RaftRequestHandler {
     this.votes = new Votes(server, candidacy);
   }
 
-  /// A request that fails ends its connection.
+  /// Serves the requests of one connection. A failed request ends the connection.
   void serve(Line line) throws IOException {
     try {
       while (true) {
         answer(line.receive(Frame.REQUEST_BYTES_MAX, Duration.ZERO), line);
       }
-    } catch (CompletionException | IllegalStateException e) { // as while Ratis closes
+    } catch (CompletionException | IllegalStateException e) { // for example, while Ratis is closing
       throw new IOException(e);
     }
   }
@@ -89,7 +89,7 @@ final class RaftRequestHandler {
       throws IOException {
     RaftServer.Division division = division(request.getServerRequest());
     try {
-      // Without a limit, a disk that hangs would cost a thread for each new connection.
+      // Without a timeout, a hanging disk would block another thread for each new connection.
       if (!appending.tryLock(APPEND_WAIT_SECONDS, TimeUnit.SECONDS)) {
         throw new IOException("The log is still busy with earlier entries");
       }
@@ -107,8 +107,9 @@ final class RaftRequestHandler {
     }
   }
 
-  /// If a request names no previous entry, Ratis commits one entry more than the request contains.
-  /// That entry may come from a former leader, and could then never be replaced.
+  /// Caps the commit index at the request's last entry if the request names no previous entry. In
+  /// that case, Ratis would commit one entry more than the request contains. The extra entry may
+  /// come from a former leader, and could then never be replaced.
   private static AppendEntriesRequestProto withoutUncheckedCommit(
       AppendEntriesRequestProto request) {
     if (request.hasPreviousLog()) {
@@ -118,8 +119,9 @@ final class RaftRequestHandler {
     return request.toBuilder().setLeaderCommit(Math.min(request.getLeaderCommit(), last)).build();
   }
 
-  /// Ratis confirms entries at once if they come a second time, even if it is still writing them.
-  /// And it confirms them although it has voted in a later term without them.
+  /// Rejects two kinds of wrong confirmations. Ratis immediately confirms entries that arrive a
+  /// second time, even if it is still writing them. It also confirms entries after it has voted in
+  /// a later term without taking them into account.
   private static AppendEntriesReplyProto checked(
       AppendEntriesReplyProto reply, long term, RaftServer.Division division) {
     if (reply.getMatchIndex() > division.getRaftLog().getFlushIndex()
@@ -146,13 +148,14 @@ final class RaftRequestHandler {
 
   private RaftServer.Division division(RaftRpcRequestProto head) throws IOException {
     if (!head.getReplyId().equals(server.getId().toByteString())) {
-      // If this node has the former IP address of another one, the leader would count it twice.
+      // If this node has taken over another node's IP address, the leader would count this node
+      // twice.
       throw new IOException(
           "This is the node %s, not %s"
               .formatted(server.getId(), head.getReplyId().toStringUtf8()));
     }
     if (server.getLifeCycleState().isClosingOrClosed()) {
-      // Ratis would log an error with a stack trace, at almost every normal stop.
+      // Ratis would log an error with a stack trace during almost every normal shutdown.
       throw new IOException("This node is stopping");
     }
     return server.getDivision(ProtoUtils.toRaftGroupId(head.getRaftGroupId()));

@@ -10,13 +10,13 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/// The settings of Ratis. Its defaults do not fit a broker. For each line here, we have tested what
-/// happens without it.
+/// The Ratis settings. Ratis's defaults do not suit a broker. For each line here, we have tested
+/// what happens without it.
 final class RaftSettings {
-  /// The largest entry. It must have room for a batch of commands.
+  /// The maximum size of an entry. It must be large enough for a batch of commands.
   static final int ENTRY_BYTES_MAX = 32 << 20;
 
-  /// The entries that can wait for the thread that writes the log.
+  /// The maximum number of entries in the queue of the thread that writes the log.
   static final int QUEUED_ENTRIES_MAX = RaftServerConfigKeys.Log.QUEUE_ELEMENT_LIMIT_DEFAULT;
 
   private static final Duration FIRST_ELECTION_MAX = Duration.ofMillis(300);
@@ -30,8 +30,8 @@ final class RaftSettings {
     elections(all, settings.election());
     checkpoints(all);
     sizes(all);
-    // Otherwise, a follower passes entries to another thread. [RaftRequestHandler] keeps them in
-    // order.
+    // With this option on, a follower hands entries to another thread. [RaftRequestHandler] already
+    // keeps them in order.
     all.setBoolean(RaftServerConfigKeys.Log.APPEND_ENTRIES_COMPOSE_ENABLED_KEY, false);
     return all;
   }
@@ -45,14 +45,16 @@ final class RaftSettings {
     // By default, a leader that steps down cannot be elected again for 10 s. If no other node has
     // the whole log, there is no leader during this time.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(all, time(election));
-    // By default, Ratis closes the log if the process stands still for 60 s, for example on a
+    // By default, Ratis closes the log if the process is paused for 60 s, for example on a
     // suspended machine.
     RaftServerConfigKeys.setCloseThreshold(all, TimeDuration.valueOf(1, TimeUnit.DAYS));
-    // A new member restarts its log in between if it has to load a checkpoint.
+    // Allow time for a new member to restart its log, which it does if it has to load a checkpoint.
     RaftServerConfigKeys.setStagingTimeout(all, TimeDuration.valueOf(20, TimeUnit.SECONDS));
-    // Entries that a new member may lack when it starts to vote. New entries can wait for these.
+    // The number of entries that a new member may lag behind when it becomes a voter. New entries
+    // may be delayed until it has caught up.
     RaftServerConfigKeys.setStagingCatchupGap(all, 100);
-    // We recognize repeated entries by their sequence numbers.
+    // The retry cache can expire early, because we detect duplicate entries by their sequence
+    // numbers.
     RaftServerConfigKeys.RetryCache.setExpiryTime(all, TimeDuration.valueOf(10, TimeUnit.SECONDS));
   }
 
@@ -62,24 +64,25 @@ final class RaftSettings {
     RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(all, false);
     RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(all, false);
     RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(all, false);
-    // This counts entries, and each of ours is a whole batch.
+    // These gaps are counted in entries, and each of our entries is a whole batch.
     RaftServerConfigKeys.Snapshot.setCreationGap(all, 1);
     RaftServerConfigKeys.Log.setPurgeGap(all, 1);
-    // Otherwise, the other nodes could not shorten their logs while a node is down.
+    // Otherwise, the other nodes could not compact their logs while a node is down.
     RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(all, true);
-    // Otherwise, Ratis writes a second entry after each commit, with another sync. It does that to
-    // tell the followers of the commit, which [EntryStream] does instead.
+    // Otherwise, Ratis writes and syncs a second entry after each commit, to notify the followers
+    // of the commit. [EntryStream] notifies them instead.
     RaftServerConfigKeys.Log.setLogMetadataEnabled(all, false);
   }
 
   private static void sizes(RaftProperties all) {
-    // Ratis caches whole segments on the heap. A larger entry makes its segment larger.
+    // Ratis caches whole segments on the heap. An entry that exceeds the segment size makes its
+    // segment larger.
     long cacheBytes = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
     RaftServerConfigKeys.Log.setSegmentSizeMax(all, SizeInBytes.valueOf(cacheBytes / 2));
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(all, 2);
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(all, SizeInBytes.valueOf(cacheBytes));
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(all, SizeInBytes.valueOf(ENTRY_BYTES_MAX));
-    // An entry and its length.
+    // Room for the largest entry and its length.
     RaftServerConfigKeys.Log.setWriteBufferSize(all, SizeInBytes.valueOf(ENTRY_BYTES_MAX + 8));
     RaftServerConfigKeys.Write.setByteLimit(all, SizeInBytes.valueOf(2L * ENTRY_BYTES_MAX));
   }

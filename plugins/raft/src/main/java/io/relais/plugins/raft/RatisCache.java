@@ -15,8 +15,8 @@ import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.jspecify.annotations.Nullable;
 
-/// The cache and the index of the log's segments, for which Ratis has no public methods. A version
-/// of Ratis that lacks one of the members fails when the log opens.
+/// Accesses Ratis's segment cache and segment index through reflection, because Ratis has no public
+/// methods for them. If a Ratis version lacks one of the fields or methods, opening the log fails.
 ///
 /// Owner: any thread.
 final class RatisCache {
@@ -76,11 +76,12 @@ final class RatisCache {
     }
   }
 
-  /// If the cache is too large, drops the closed segments that this node has applied. Ratis keeps a
-  /// segment for each follower, and the newest closed one, whatever their size.
+  /// If the cache is too large, evicts the closed segments that this node has applied. Ratis itself
+  /// would keep one segment for each follower and the newest closed segment, regardless of their
+  /// size.
   ///
-  /// Called by the thread that writes the log. It must not take the log's lock, because the holder
-  /// may be waiting for this thread.
+  /// Called by the thread that writes the log. This method must not take the log's lock, because
+  /// the lock's holder may be waiting for this thread.
   void trim(RaftServer.Division division) {
     Object log = division.getRaftLog();
     Object segments = get(cache, log);

@@ -23,8 +23,8 @@ import org.apache.ratis.util.MemoizedSupplier;
 import org.apache.ratis.util.TimeoutTimer;
 import org.jspecify.annotations.Nullable;
 
-/// What we need from Ratis, and it has no public method for. A version of Ratis that lacks one of
-/// these fails when the log opens.
+/// Accesses the parts of Ratis that we need but that have no public API. If a Ratis version lacks
+/// one of these fields or methods, opening the log fails.
 ///
 /// Owner: any thread.
 final class RatisInternals {
@@ -97,21 +97,22 @@ final class RatisInternals {
     }
   }
 
-  /// Drops the copy of an entry that Ratis keeps on a follower's heap until it is applied. These
-  /// have no limit, so a slow node would run out of memory. Without its copy, Ratis reads the entry
-  /// from the log.
+  /// Drops the copy of an entry that Ratis keeps on a follower's heap until the entry is applied.
+  /// The number of these copies is unlimited, so a slow node would run out of memory. Without the
+  /// copy, Ratis reads the entry from the log.
   void dropCopy(RaftServer.Division division, TermIndex entry) {
     call(removeTransaction, call(transactions, division), entry);
   }
 
-  /// Does what a follower does when its leader has been silent for too long. Hold the monitor of
-  /// the division.
+  /// Makes this node a candidate, as a follower does when its leader has been silent for too long.
+  /// The caller must hold the division's monitor.
   void stand(RaftServer.Division division) {
     call(changeToCandidate, division, false);
   }
 
-  /// Call this after the server has closed. An election that ends meanwhile, or later, gives it a
-  /// new role, whose thread would run for good. A follower can neither win nor step down.
+  /// Makes the node a follower and stops the threads of its role. Call this after the server has
+  /// closed. An election that finishes during or after the close would give the node a new role,
+  /// whose thread would run forever. A follower can neither win an election nor step down.
   void endRole(RaftServer.Division division) {
     synchronized (division) {
       Object current = get(role, division);
@@ -121,7 +122,8 @@ final class RatisInternals {
     }
   }
 
-  /// Lets a follower answer on the thread that has the answer. Call this before the server starts.
+  /// Makes a follower respond directly on the thread that produces the response. Call this before
+  /// the server starts.
   void answerAtOnce(RaftServer.Division division) {
     ((ExecutorService) get(executor, division)).shutdown();
     set(
@@ -136,7 +138,7 @@ final class RatisInternals {
             Thread.ofPlatform().daemon().name("relais-log-task").factory()) {
           @Override
           public void execute(Runnable task) {
-            if (division.getInfo().isLeader()) { // its tasks can wait for the network
+            if (division.getInfo().isLeader()) { // a leader's tasks can block on the network
               super.execute(task);
             } else {
               task.run();
@@ -145,7 +147,8 @@ final class RatisInternals {
         });
   }
 
-  /// Without this, the thread that applies entries can sleep through a commit for 100 ms.
+  /// Installs a [KeptSignal] for the thread that applies entries. Without it, that thread can miss
+  /// a commit and sleep for 100 ms.
   void keepCommitSignals(RaftServer.Division division) {
     set(updaterSignal, call(updater, get(state, division)), new KeptSignal(Duration.ofSeconds(1)));
   }
@@ -183,7 +186,7 @@ final class RatisInternals {
         Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
-  /// Only the thread that writes the log may use it.
+  /// Returns Ratis's write buffer. Only the thread that writes the log may use the buffer.
   ByteBuffer writeBuffer(RaftServer.Division division) {
     return (ByteBuffer) get(writeBuffer, get(writer, division.getRaftLog()));
   }

@@ -22,9 +22,9 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/// A file with entries of the log, as its name describes it.
+/// A segment file of the log, with the range of entries that its name states.
 ///
-/// @param last [#OPEN] if Ratis is still appending to the file
+/// @param last the index of the last entry, or [#OPEN] if Ratis is still appending to the file
 record Segment(Path file, long first, long last) {
   static final long OPEN = Long.MAX_VALUE;
 
@@ -36,12 +36,14 @@ record Segment(Path file, long first, long last) {
 
   /// The intact entries at the beginning of a segment.
   ///
-  /// @param last the index of the last intact entry, or the index before the segment
-  /// @param bytes where these entries end
-  /// @param hasRest whether anything follows but the zeros that Ratis writes in advance
+  /// @param last the index of the last intact entry, or `first - 1` if there is none
+  /// @param bytes the file offset at which the intact entries end
+  /// @param hasRest whether the intact entries are followed by anything other than the zeros that
+  ///   Ratis preallocates
   record Contents(Segment segment, long last, int bytes, boolean hasRest) {}
 
-  /// @param folder may not exist
+  /// Returns the segments in a folder in index order, or an empty list if the folder does not
+  /// exist.
   static List<Segment> allIn(Path folder) throws IOException {
     List<Segment> found = new ArrayList<>();
     if (!Files.notExists(folder)) {
@@ -59,7 +61,8 @@ record Segment(Path file, long first, long last) {
     return found;
   }
 
-  /// @param consumer gets the intact entries. They refer to the bytes of the whole file
+  /// @param consumer receives the intact entries. Each entry references the array that holds the
+  ///   whole file
   Contents read(Consumer<LogEntryProto> consumer) throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     long next = first;
@@ -78,7 +81,7 @@ record Segment(Path file, long first, long last) {
     return new Contents(this, next - 1, end, !isZeroFrom(bytes, end));
   }
 
-  /// Reads a single entry, with one array of its size.
+  /// Reads a single entry, allocating only one array of the entry's size.
   ///
   /// @throws IOException if no intact entry with this term and index begins at the offset
   static LogEntryProto readEntry(Path file, long offset, TermIndex expected) throws IOException {
@@ -98,9 +101,9 @@ record Segment(Path file, long first, long last) {
     return entry;
   }
 
-  /// Reads in parts, because the JDK copies each part through native memory.
+  /// Reads in chunks, because the JDK copies each chunk through native memory.
   ///
-  /// @return fewer bytes if the file ends
+  /// @return the bytes, fewer than `count` if the file ends first
   private static byte[] readAt(RandomAccessFile in, long offset, int count) throws IOException {
     byte[] bytes = new byte[Math.clamp(in.length() - offset, 0, count)];
     in.seek(offset);
@@ -117,9 +120,10 @@ record Segment(Path file, long first, long last) {
     return LogEntryProto.parseFrom(in);
   }
 
-  /// An entry has its length as a varint, its content, and a CRC-32C of both.
+  /// Validates the entry at an offset. An entry consists of its length as a varint, its content,
+  /// and a CRC-32C of both.
   ///
-  /// @return the size of all three, or 0 if no intact entry begins here
+  /// @return the total size of the three parts, or 0 if no intact entry begins here
   private static int entrySize(byte[] bytes, int at) throws IOException {
     int length = declaredLength(bytes, at);
     int lengthBytes = CodedOutputStream.computeUInt32SizeNoTag(length);
@@ -133,7 +137,7 @@ record Segment(Path file, long first, long last) {
     return isIntact ? checked + Integer.BYTES : 0;
   }
 
-  /// @return 0 if the file ends, or these bytes are not a length
+  /// @return the length, or 0 if the file ends or the bytes are not a valid length
   private static int declaredLength(byte[] bytes, int at) throws IOException {
     try {
       return Math.max(

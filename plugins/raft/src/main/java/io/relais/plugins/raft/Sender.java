@@ -30,16 +30,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps one follower up to date: opens an [EntryStream] to it, again after each failure, and
-/// offers it a checkpoint if the log is too short.
+/// Keeps one follower up to date. The sender opens an [EntryStream] to the follower and reopens it
+/// after each failure. If the log no longer has the entries that the follower needs, the sender
+/// offers it a checkpoint.
 ///
-/// Owner: its thread, which Ratis starts. Any thread may notify it.
+/// Owner: its own thread, which Ratis starts. Any thread may notify it.
 final class Sender extends LogAppenderBase {
   private static final Logger LOG = LoggerFactory.getLogger(Sender.class);
   private static final long OFFERS_EACH_MILLIS = 10;
   private static final long LASTING_MILLIS = 1_000;
 
-  /// A read can also fail once because the log was shortened meanwhile.
+  /// The number of consecutive failed reads after which the failure is reported. A single read can
+  /// fail just because the log was truncated concurrently.
   private static final int READ_ATTEMPTS = 10;
 
   private final Connections connections;
@@ -66,8 +68,9 @@ final class Sender extends LogAppenderBase {
     member = follower.getId().toString();
   }
 
-  /// If a node is elected while a member is leaving, its first entry finishes that change. But
-  /// Ratis keeps the sender for the former member, and then refuses to add that member again.
+  /// Starts the sender, unless its follower has left the cluster. If a node is elected while a
+  /// member is leaving, the new leader's first entry completes that change. But Ratis keeps the
+  /// sender for the former member, and then refuses to add that member again.
   @Override
   public void start() {
     boolean hasLeft =
@@ -77,7 +80,8 @@ final class Sender extends LogAppenderBase {
                     .getPeer(getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
                 == null;
     if (hasLeft) {
-      getLeaderState().restart(this); // removes it, and makes a new one only for a member
+      // removes this sender, and creates a new one only for a current member
+      getLeaderState().restart(this);
     } else {
       super.start();
     }
@@ -85,7 +89,7 @@ final class Sender extends LogAppenderBase {
 
   @Override
   public void run() throws InterruptedException {
-    long failures = 0; // of connections that did not last
+    long failures = 0; // consecutive connections that failed soon after opening
     while (isRunning()) {
       Timestamp startTime = Timestamp.currentTime();
       try (var opened = new EntryStream(this, connections.open(member))) {
@@ -109,7 +113,8 @@ final class Sender extends LogAppenderBase {
     }
   }
 
-  /// Stays far below the election timeout, because no heartbeat leaves meanwhile.
+  /// Backs off after errors. The pause stays far below the election timeout, because no heartbeats
+  /// are sent during the pause.
   private void pauseAfter(long errors) throws InterruptedException {
     TimeUnit.MILLISECONDS.sleep(Math.min(errors * errors, Math.min(200, timeoutMillis() / 5)));
   }
@@ -118,7 +123,7 @@ final class Sender extends LogAppenderBase {
     return getServer().properties().minRpcTimeoutMs();
   }
 
-  /// @return the milliseconds until it must be called again
+  /// @return the maximum time until this method must be called again, in milliseconds
   private long offerCheckpoint(EntryStream opened) throws IOException {
     TermIndex first = shouldNotifyToInstallSnapshot();
     if (first == null) {
@@ -142,8 +147,9 @@ final class Sender extends LogAppenderBase {
     return OFFERS_EACH_MILLIS;
   }
 
-  /// If the checkpoint of a follower ends right before the log of the leader, Ratis would offer it
-  /// a checkpoint again and again, although it needs only entries.
+  /// Whether the follower needs a checkpoint. If the follower's checkpoint ends right before the
+  /// leader's log begins, Ratis would keep offering it a checkpoint, although it only needs
+  /// entries.
   @Override
   public boolean shouldInstallSnapshot(boolean hasSnapshot) {
     long next = getFollower().getNextIndex();
@@ -154,8 +160,8 @@ final class Sender extends LogAppenderBase {
     return !joins && super.shouldInstallSnapshot(hasSnapshot);
   }
 
-  /// Large entries can keep a slow network busy for longer than an election timeout. Until they are
-  /// confirmed, heartbeats take another connection.
+  /// Starts the heartbeat thread. Large entries can occupy a slow network for longer than an
+  /// election timeout, so heartbeats use a separate connection until the entries are confirmed.
   void onLargeWrite() {
     if (heartbeats == null) {
       heartbeats = Threads.light().name("relais-heartbeats-" + member).start(this::sendHeartbeats);
@@ -183,7 +189,8 @@ final class Sender extends LogAppenderBase {
         .newAppendEntriesRequestProto(getFollower(), List.of(), previous, calls.getAndIncrement());
   }
 
-  /// A heartbeat if one is due, or else the next entries.
+  /// Returns a heartbeat if one is due, otherwise a request with the next entries, or null if there
+  /// is nothing to send.
   @Nullable AppendEntriesRequestProto nextRequest(boolean hasRoom) throws IOException {
     boolean isHeartbeat = getHeartbeatWaitTimeMs() <= 0;
     if (!isHeartbeat && !(hasRoom && hasAppendEntries() && !shouldInstallSnapshot(true))) {
@@ -230,19 +237,22 @@ final class Sender extends LogAppenderBase {
     }
   }
 
-  /// Call this between making a request and sending it: the next leader may have changed the log.
+  /// Throws if this node is no longer the leader. Call this between building a request and sending
+  /// it, because a new leader may have changed the log.
   void requireLeading() throws IOException {
     if (!isRunning()) {
       throw new IOException("This node is no longer the leader");
     }
   }
 
-  /// The log of the follower does not end before this entry.
+  /// Adjusts the follower's next index after the follower has reported that its log does not end
+  /// right before `firstEntry`.
   void onMismatch(long firstEntry, long requestedIndex) {
     getFollower().setNextIndex(getNextIndexForInconsistency(firstEntry, requestedIndex));
   }
 
-  /// Can take the lock of Ratis, so hold no other.
+  /// Handles a response from the follower. This may take Ratis's lock, so the caller must not hold
+  /// any other lock.
   void onReply(AppendEntriesReplyProto reply) {
     FollowerInfo follower = getFollower();
     follower.updateLastRpcResponseTime();
@@ -276,7 +286,7 @@ final class Sender extends LogAppenderBase {
     signal.signal();
   }
 
-  /// Any thread.
+  /// May be called from any thread.
   void disconnect() {
     EntryStream open = stream;
     if (open != null) {
@@ -284,7 +294,8 @@ final class Sender extends LogAppenderBase {
     }
   }
 
-  /// Ratis would not follow a new leader until the thread has ended, which may be connecting.
+  /// Stops the sender without waiting for its thread, which may be blocked in a connection attempt.
+  /// Otherwise, Ratis would not follow a new leader until the thread has exited.
   @Override
   public CompletableFuture<LifeCycle.State> stopAsync() {
     var unused = super.stopAsync();

@@ -13,13 +13,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// A file that says how far the log was certainly synced, for the [LogInspection]. It has the index
-/// of the last applied entry: Ratis applies only what this node has synced, and no leader takes
-/// such an entry back.
+/// A file that records how far the log is known to be synced, for the [LogInspection]. It contains
+/// the index of the last applied entry, because Ratis only applies entries that this node has
+/// synced, and no leader ever overwrites such an entry.
 ///
-/// Owner: the thread that opens the log, then its own thread.
+/// Owner: the thread that opens the log, then the mark's own thread.
 ///
-/// Limits: it is written once a second and when the log closes, so that no entry waits for it.
+/// Limits: the file is written only once per second and when the log closes, so that no entry has
+/// to wait for it.
 final class SyncedMark implements AutoCloseable {
   static final String FILE = "synced";
 
@@ -40,7 +41,8 @@ final class SyncedMark implements AutoCloseable {
     var unused = writer.scheduleWithFixedDelay(this::write, 1, 1, TimeUnit.SECONDS);
   }
 
-  /// @return -1 if there is no valid mark. That is not damage, because no entry depends on the mark
+  /// @return the recorded index, or -1 if there is no valid mark. A missing or invalid mark does
+  ///   not count as damage, because no entry depends on the mark
   static long read(Path folder) throws IOException {
     Path file = folder.resolve(FILE);
     String mark = Files.notExists(file) ? "" : Files.readString(file, ISO_8859_1).strip();
@@ -59,7 +61,7 @@ final class SyncedMark implements AutoCloseable {
     }
   }
 
-  /// Any thread.
+  /// May be called from any thread.
   @Override
   public synchronized void close() {
     if (!writer.isShutdown()) {

@@ -9,8 +9,9 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Ratis needs a write buffer for the largest entry, and Java fills it with zeros. This gives its
-/// memory back to Linux, which provides it again if an entry is that large.
+/// Returns the unused memory of Ratis's write buffer to Linux. Ratis needs a buffer that fits the
+/// largest entry, and Java fills the whole buffer with zeros. Linux provides the pages again if a
+/// large entry needs them.
 final class UnusedPages {
   private static final Logger LOG = LoggerFactory.getLogger(UnusedPages.class);
   private static final int PAGE_BYTES_MAX = 64 << 10;
@@ -18,8 +19,9 @@ final class UnusedPages {
 
   private UnusedPages() {}
 
-  /// Frees the whole pages between the position and the limit of a direct buffer. Nobody else may
-  /// be using it. Does nothing on other systems, or where the JVM would warn.
+  /// Frees the whole pages between the position and the limit of a direct buffer. No other thread
+  /// may be using the buffer. Does nothing on systems other than 64-bit Linux, or if the JVM would
+  /// warn about native access.
   static void free(ByteBuffer buffer) {
     if (!"Linux".equals(System.getProperty("os.name"))
         || !"64".equals(System.getProperty("sun.arch.data.model"))
@@ -39,12 +41,13 @@ final class UnusedPages {
           LOG.debug("The operating system did not reclaim the write buffer");
         }
       }
-    } catch (Throwable e) { // it only costs memory
+    } catch (Throwable e) { // a failure only costs memory
       LOG.debug("The write buffer stays in memory", e);
     }
   }
 
-  /// By reflection, because `java.lang.foreign` is only a preview in Java 21.
+  /// Looks up `madvise` through reflection, because `java.lang.foreign` is only a preview API in
+  /// Java 21.
   private static MethodHandle madvise() throws Throwable {
     Class<?> linkers = foreign("Linker");
     Class<?> layouts = foreign("MemoryLayout");

@@ -7,9 +7,9 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.jspecify.annotations.Nullable;
 
-/// Syncs the term and the vote of this node before another node hears of them. Ratis replaces its
-/// file `raft-meta` with a new one, but does not sync the folder. A power cut could bring the old
-/// file back, and the node could then vote twice in a term.
+/// Syncs this node's term and vote to disk before they are sent to another node. Ratis replaces its
+/// `raft-meta` file with a new one, but does not sync the directory. A power failure could bring
+/// the old file back, and the node could then vote twice in a term.
 ///
 /// Owner: any thread. If two threads race, both sync.
 final class VoteFile {
@@ -23,7 +23,8 @@ final class VoteFile {
       try {
         PrivateFiles.sync(storage.getStorageDir().getCurrentDir().toPath());
       } catch (IOException e) {
-        // An interrupt ends an election, and says nothing about the disk.
+        // An interrupt only means that an election was stopped. It does not indicate a disk
+        // failure.
         if (!Thread.currentThread().isInterrupted()) {
           division.getStateMachine().event().notifyLogFailed(e, null);
         }

@@ -14,11 +14,12 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 
-/// Lets a node vote for a member that joined while it was away. Raft requires this, because that
-/// member may be the only one with the whole log. Ratis refuses candidates that it does not know,
-/// so they get the name of another voter here. Ratis still compares the terms and the logs.
+/// Lets a node vote for a member that joined while the node was offline. Raft requires this,
+/// because that member may be the only one with the whole log. Ratis rejects unknown candidates, so
+/// this class replaces such a candidate's name with the name of another voter. Ratis still compares
+/// the terms and the logs.
 ///
-/// Owner: its monitor.
+/// Owner: guarded by its monitor.
 final class Votes {
   private final RaftServer server;
   private final Candidacy candidacy;
@@ -44,20 +45,23 @@ final class Votes {
     if (request.getPreVote() && candidacy.supports(division, request)) {
       reply.getServerReplyBuilder().setSuccess(true);
     }
-    // Ratis repeats a vote for the same name, but that can be another candidate now.
+    // Ratis grants a vote again to the same name, but the name may now stand for a different
+    // candidate.
     if (!request.getPreVote()
         && before.getTerm() == request.getCandidateTerm()
         && name.equals(before.getVotedFor())) {
       reply.getServerReplyBuilder().setSuccess(false);
     }
-    // Only the roster stops a node. A candidate without a vote may still be copying the log.
+    // Only the roster may shut down a node. A candidate that is not a voter may still be copying
+    // the log.
     return reply.setShouldShutdown(false).build();
   }
 
-  /// After a start, Ratis gives no vote until its log says that it is a member, or a leader does.
-  /// But when a cluster grows from one voter to two, the first one may know that alone, and cannot
-  /// lead without the second. So the second sends itself a heartbeat in the name of the first,
-  /// which changes no entry.
+  /// Enables voting on a node that is still starting. After startup, Ratis does not vote until its
+  /// log or a leader confirms that it is a member. But when a cluster grows from one voter to two,
+  /// possibly only the first voter knows about the change, and it cannot become leader without the
+  /// second. So the second voter sends itself a heartbeat in the name of the first. The heartbeat
+  /// changes no entries.
   private void wakeIfNeeded(RaftServer.Division division, RaftPeerId candidate) throws IOException {
     RaftConfiguration members = division.getRaftConf();
     Collection<RaftPeer> earlier =
@@ -81,7 +85,9 @@ final class Votes {
     server.appendEntries(heartbeat.build());
   }
 
-  /// Never lends the name of this node, because its votes for itself do not pass through here.
+  /// Returns the candidate's name if it is known, or else the name of another voter. Never
+  /// substitutes this node's own name, because this node's votes for itself do not pass through
+  /// this class.
   private RaftPeerId knownName(RaftPeerId candidate, RaftServer.Division division) {
     var others =
         division.getRaftConf().getCurrentPeers().stream()

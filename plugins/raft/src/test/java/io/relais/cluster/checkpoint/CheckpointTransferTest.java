@@ -32,7 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// n2 downloads a checkpoint of n1.
+/// Tests checkpoint transfers, in which n2 downloads a checkpoint from n1.
 class CheckpointTransferTest {
   private record Member(String node) implements Peers.Duties {
     @Override
@@ -96,7 +96,8 @@ class CheckpointTransferTest {
     }
   }
 
-  /// RocksDB ignores the file with the contents.
+  /// Adds a checkpoint to n1. The checkpoint has an extra file named `contents`, which RocksDB
+  /// ignores.
   private void addCheckpoint(int index) throws IOException {
     try (Tables tables = new RocksEngine().open(home.resolve("n1/state"), 1 << 20)) {
       var writes = new Writes();
@@ -119,7 +120,8 @@ class CheckpointTransferTest {
   void a_broken_download_continues_with_the_same_checkpoint() throws IOException {
     Path file = received.download().resolve("contents");
     breakDownload();
-    Files.write(file, new byte[100_000]); // unlike what n1 has, to see that it is not sent again
+    // differs from n1's file, which shows that these bytes are not sent again
+    Files.write(file, new byte[100_000]);
     addCheckpoint(6);
     addCheckpoint(7);
 
@@ -130,7 +132,8 @@ class CheckpointTransferTest {
     assertThat(file).hasBinaryContent(contents);
   }
 
-  /// The receiver refuses a name that begins with a dot, so its download ends there.
+  /// Runs a download that fails partway. The receiver refuses a file name that begins with a dot,
+  /// so the download stops at that file.
   private void breakDownload() throws IOException {
     Path refused = Files.createFile(home.resolve("n1/checkpoints/%019d-1/.refused".formatted(5)));
     assertThatThrownBy(() -> receiver.download("n1", Position.NONE))

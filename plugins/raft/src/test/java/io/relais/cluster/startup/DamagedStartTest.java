@@ -109,7 +109,8 @@ class DamagedStartTest {
     String leader = requireNonNull(requireNonNull(cluster.logs.get("n1")).leader());
     for (Path segment : find(cluster.data(leader), "log/.*/log_[0-9-]*")) {
       byte[] entries = Files.readAllBytes(segment);
-      entries[entries.length - 1] ^= 1; // n3 lacks only the end of the newest uncached file
+      // damage the end, because n3 lacks only the end of the newest uncached file
+      entries[entries.length - 1] ^= 1;
       Files.write(segment, entries);
     }
 
@@ -122,7 +123,8 @@ class DamagedStartTest {
     assertHaveAllData(ALL);
   }
 
-  /// A repair moves three folders away, one after the other.
+  /// A repair moves three folders aside, one after the other. The crash comes after `moved` of
+  /// them.
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3})
   void a_crash_during_a_repair_never_makes_the_node_create_a_cluster(int moved) throws IOException {
@@ -207,7 +209,7 @@ class DamagedStartTest {
     assertThat(cluster.startOf("n2").exceptionNow()).hasMessageContaining("log has closed");
   }
 
-  /// As Ratis does after an error.
+  /// Closes a node's log, as Ratis does after an error.
   private void closeLog(String name) {
     polling().until(() -> cluster.logs.containsKey(name));
     assertThat(cluster.logs.get(name))
@@ -222,7 +224,7 @@ class DamagedStartTest {
       case REBUILD -> apply(FileFault.CUT_AT_RECORD, name, "state/MANIFEST.*");
       case WITNESS -> apply(FileFault.MISSING, name, ".*[.]sst");
       case DAMAGED_LOG -> {
-        // An earlier start has made a checkpoint at the last entry.
+        // Simulate an earlier start, which created a checkpoint at the last entry.
         Membership membership = requireNonNull(new MembershipFiles(cluster.data(name)).read());
         try (EntryApplier entries =
             new NodeFiles(cluster.data(name), ENGINES).open(membership, Clock.SYSTEM)) {

@@ -34,13 +34,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Applies every [FileFault] to every kind of file and folder. A row has one outcome for each
-/// fault, and a pattern for the paths, of which the last match gets the fault.
+/// Applies every [FileFault] to every kind of file and folder. Each table row has one letter per
+/// fault for the expected outcome, followed by a path pattern. The fault is applied to the last
+/// path that matches the pattern. The letters mean:
 ///
 /// - `i` intact, `r` rebuild: the node then opens with all acknowledged data.
 /// - `s` intact, but a read or a scrub then finds the damage.
 /// - `w` witness, `d` damaged log, `u` unusable.
-/// - `e` a read error. When an unreadable file is back, the node always opens with all data.
+/// - `e` a read error. Once the file is readable again, the node always opens with all data.
 /// - `X` an exception that docs/guarantees.md lists: the node opens without its newest data.
 /// - `-` the fault does not apply.
 @Tag("modules")
@@ -80,7 +81,8 @@ class DataInspectionTest {
       dddddde log/.*/log_inprogress_.*
       """;
 
-  /// A power cut has lost the mark that says where the tables end, so the checkpoint is needed.
+  /// The outcomes after a power cut has lost the mark that records where the tables end, so that
+  /// the node needs its checkpoint.
   private static final String MEMBER_AFTER_POWER_CUT =
       """
       ii---iu state
@@ -95,9 +97,10 @@ class DataInspectionTest {
       dddddde log/.*/log_inprogress_.*
       """;
 
-  /// Such a member always resumes from its checkpoint. Older files in a checkpoint's folder are an
-  /// exception that docs/guarantees.md lists. Without its `log` folder, the member counts as a
-  /// single node (`a`), from which operators can create a cluster in a new log.
+  /// The outcomes for a member with an external log, which always resumes from its checkpoint.
+  /// Older files in a checkpoint's folder are a known exception that docs/guarantees.md lists.
+  /// Without its `log` folder, the member counts as a single node (`a`), from which operators can
+  /// create a cluster in a new log.
   private static final String MEMBER_WITH_EXTERNAL_LOG =
       """
       iiiiiie membership
@@ -127,7 +130,8 @@ class DataInspectionTest {
       iiiiiii state/LOG.*
       """;
 
-  /// The first folder is missing, empty or older. For each, the same three faults of the second.
+  /// The outcomes for faults in two folders at once. Each row has nine letters: the first folder is
+  /// missing, empty or older, and for each of these, the second folder is missing, empty or older.
   private static final String PAIRS =
       """
       ddrddrddi state checkpoints
@@ -182,7 +186,8 @@ class DataInspectionTest {
     check(MEMBER_AFTER_POWER_CUT, original);
   }
 
-  /// The data cannot be counted here, because only the log's server has the newest entries.
+  /// This test cannot count the documents, because only the external log's server has the newest
+  /// entries.
   @Test
   void faults_of_a_member_with_an_external_log(@TempDir Path home) throws IOException {
     samples = shared.withExternalLog("n2", home);
@@ -256,7 +261,7 @@ class DataInspectionTest {
   @Test
   void a_log_must_reach_the_checkpoint_unless_it_is_empty() throws IOException {
     copy(samples.current().resolve("n2"), data);
-    assertThat(outcome()).isEqualTo('i'); // this makes a checkpoint at the last entry
+    assertThat(outcome()).isEqualTo('i'); // opening the node creates a checkpoint at the last entry
 
     apply(FileFault.CUT_AT_RECORD, "log/.*/log_inprogress_.*", "n2");
     assertThat(outcome()).isEqualTo('d');
@@ -454,7 +459,8 @@ class DataInspectionTest {
     fault.apply(target(data, pattern), target(samples.older().resolve(node), pattern));
   }
 
-  /// Of the log's closed files, the newest has the longest name.
+  /// Returns the matching path with the longest name. Among the log's closed files, that is the
+  /// newest file.
   private static Path target(Path root, String pattern) throws IOException {
     return find(root, pattern).stream()
         .sorted(Comparator.comparingInt(path -> path.toString().length()))

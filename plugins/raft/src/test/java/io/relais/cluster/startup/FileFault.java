@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 
-/// What a disk or an operator can do to a file or a folder.
+/// The kinds of damage that a disk or an operator can cause to a file or a folder.
 enum FileFault {
   MISSING,
   EMPTY,
@@ -47,20 +47,21 @@ enum FileFault {
         Files.write(path, bytes);
       }
       case OLDER_COPY -> SampleDirectories.copy(older, path);
-      case UNREADABLE -> Files.createSymbolicLink(path, path); // unlike a mode, this stops root too
+      // unlike file permissions, a symlink loop also stops root
+      case UNREADABLE -> Files.createSymbolicLink(path, path);
     }
   }
 
   private static int startOfMiddleRecord(String name, byte[] bytes) throws IOException {
     List<Integer> starts = new ArrayList<>();
     String text = new String(bytes, ISO_8859_1);
-    if (name.startsWith("log_")) { // a header; then length, entry and checksum
+    if (name.startsWith("log_")) { // a file header, then records of length, entry and checksum
       for (int at = 8; at < bytes.length && bytes[at] != 0; ) {
         starts.add(at);
         var in = CodedInputStream.newInstance(bytes, at, bytes.length - at);
         at += in.readRawVarint32() + in.getTotalBytesRead() + Integer.BYTES;
       }
-    } else if (name.matches("MANIFEST.*|.*\\.log")) { // checksum, length, type and data
+    } else if (name.matches("MANIFEST.*|.*\\.log")) { // records of checksum, length, type and data
       ByteBuffer records = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
       for (int at = 0;
           at + 7 <= Math.min(bytes.length, ROCKSDB_BLOCK_BYTES);

@@ -101,8 +101,8 @@ class NodeFilesTest {
     assertThat(repairsAtStart()).isZero();
   }
 
-  /// RocksDB never finishes reading some of what a power cut leaves, like this record of an old
-  /// log.
+  /// RocksDB hangs while reading some of the garbage that a power cut can leave, such as this
+  /// record from an old log.
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void garbage_at_the_end_of_the_write_ahead_log_is_cut_off() throws IOException {

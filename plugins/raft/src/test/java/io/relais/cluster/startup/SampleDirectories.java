@@ -17,21 +17,23 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// Real data directories, each with an older copy: `single`, and the members n1 to n3. The nodes n1
-/// and n2 have acknowledged [#DOCUMENTS], of which n3 has missed the last ten.
+/// Real data directories, each with an older copy: the single node `single`, and the cluster
+/// members n1 to n3. The nodes n1 and n2 have acknowledged [#DOCUMENTS] documents, and n3 has
+/// missed the last ten.
 ///
 /// Owner: none. Tests change only copies.
 record SampleDirectories(Path current, Path older) {
   static final int DOCUMENTS = 50;
 
-  /// What a member remembers of host names. These members use none, so the file is added.
+  /// The resolved host names that a member stores. The sample members use no host names, so
+  /// [#create] writes the file explicitly.
   static final Map<String, InetAddress> ADDRESSES =
       Map.of("host", InetAddress.getLoopbackAddress());
 
   static SampleDirectories create(Path home) throws IOException {
     var samples = new SampleDirectories(home.resolve("current"), home.resolve("older"));
     try (var cluster = new StoreCluster(samples.current)) {
-      for (int run = 1; run <= 4; run++) { // each start makes a table file and a checkpoint
+      for (int run = 1; run <= 4; run++) { // each start creates a table file and a checkpoint
         cluster.start(ALL);
         if (run == 1) {
           StoreCluster.writeHugeMessage(cluster.store("n2"));
@@ -51,13 +53,13 @@ record SampleDirectories(Path current, Path older) {
         }
       }
     }
-    for (String name : ALL) { // as a compaction does
+    for (String name : ALL) { // delete the first log file, as a compaction does
       Files.delete(find(samples.current.resolve(name), "log/.*/log_0-.*").getFirst());
     }
     return samples;
   }
 
-  /// Copies of one member, converted as if a server kept its log.
+  /// Returns copies of one member's directories, converted as if the member used an external log.
   SampleDirectories withExternalLog(String node, Path home) throws IOException {
     var converted = new SampleDirectories(home.resolve("current"), home.resolve("older"));
     for (Path root : List.of(current, older)) {
@@ -88,7 +90,7 @@ record SampleDirectories(Path current, Path older) {
     }
   }
 
-  /// The files and folders whose relative paths match, sorted.
+  /// Returns the files and folders whose paths relative to `root` match the pattern, sorted.
   static List<Path> find(Path root, String pattern) throws IOException {
     try (var files = Files.walk(root)) {
       return files
@@ -98,7 +100,7 @@ record SampleDirectories(Path current, Path older) {
     }
   }
 
-  /// Replaces a file or a folder.
+  /// Copies a file or a folder, replacing whatever is at `to`.
   static Path copy(Path from, Path to) throws IOException {
     DataDirectory.delete(to);
     for (Path file : find(from, ".*")) {

@@ -59,14 +59,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// One Raft log, with the files that a power cut or a bad disk leaves.
+/// Tests a single Raft log with the files that a power cut or a bad disk leaves behind.
 @Tag("modules")
 class PowerCutTest {
   private static final UUID CLUSTER = UUID.randomUUID();
   private static final int PAGE = 4_096;
   private static final int ENTRY_BYTES = 3 * PAGE;
 
-  /// What happens to a file from a place on.
+  /// The kinds of damage to a file, starting at a given offset.
   enum Harm {
     REST_IS_ZERO,
     REST_IS_GARBAGE,
@@ -75,7 +75,8 @@ class PowerCutTest {
     BYTE_IS_WRONG;
 
     byte[] apply(byte[] file, int at) {
-      byte[] bytes = Arrays.copyOf(file, file.length + PAGE); // Ratis writes zeros in advance
+      // Ratis preallocates its files with zeros
+      byte[] bytes = Arrays.copyOf(file, file.length + PAGE);
       switch (this) {
         case REST_IS_ZERO -> Arrays.fill(bytes, at, bytes.length, (byte) 0);
         case REST_IS_GARBAGE -> {
@@ -90,7 +91,7 @@ class PowerCutTest {
     }
   }
 
-  /// Remembers the first letter of each entry.
+  /// A replica that records the first letter of each entry.
   private final class Letters implements Replica {
     @Override
     public Position newestCheckpoint() {
@@ -189,7 +190,8 @@ class PowerCutTest {
         .hasMessageContaining("the log ends at entry " + index('a'));
   }
 
-  /// Ratis drops a former leader's entries in two steps: it truncates the file, and renames it.
+  /// Ratis drops a former leader's entries in two steps: it truncates the file, and then renames
+  /// it.
   @ParameterizedTest
   @CsvSource({"log_2-9, abcde", "log_2-4, abce"})
   void a_node_finishes_a_truncation_that_a_crash_has_interrupted(String name, String letters)
@@ -228,8 +230,8 @@ class PowerCutTest {
     }
   }
 
-  /// Gives the node one file with the entry a, and a newer one with b, c and d. They are written
-  /// only once, because closing a log takes a second.
+  /// Gives the node one log file with the entry a, and a newer file with b, c and d. The files are
+  /// written only once and then copied for each test, because closing a log takes a second.
   private void prepare() throws IOException {
     Path original = shared.resolve("log");
     if (Files.exists(original)) {
@@ -240,7 +242,8 @@ class PowerCutTest {
     }
   }
 
-  /// On a busy machine, the node can begin a third term, which moves the entries.
+  /// Writes the log files, and returns whether the entries have the expected indexes. On a busy
+  /// machine, the node can begin a third term, which shifts the entries.
   private boolean writesTwoTerms() throws IOException {
     DataDirectory.delete(folder.resolve("log"));
     write("a");
@@ -263,13 +266,14 @@ class PowerCutTest {
   }
 
   private void add(RaftLog log, char letter) {
-    // A new leader refuses entries until it has applied the first one of its term.
+    // A new leader refuses entries until it has applied the first entry of its term.
     await(() -> log.status().committed() >= 0 && log.status().given() == log.status().committed());
     log.append(String.valueOf(letter).repeat(ENTRY_BYTES).getBytes(ISO_8859_1));
     await(() -> applied.contains(letter));
   }
 
-  /// Each term begins with an entry of Ratis, shown as a dot.
+  /// Returns the log index of a letter's entry. Ratis begins each term with an entry of its own,
+  /// shown here as a dot.
   private static long index(char letter) {
     return ".a.bcd".indexOf(letter);
   }
@@ -322,8 +326,7 @@ class PowerCutTest {
     try (RaftLog _ = open("n1", "n2")) {
       assertVoteFileIsSyncedBefore(
           () -> {
-            // The stream stays open, as that of a leader does. Ratis does not answer on a closed
-            // one.
+            // Keep the stream open, as a leader does. Ratis does not respond on a closed stream.
             var stream = RaftServerProtocolServiceGrpc.newBlockingV2Stub(channel).appendEntries();
             stream.write(heartbeat);
             AppendEntriesReplyProto reply = stream.read(60, TimeUnit.SECONDS);
@@ -370,7 +373,7 @@ class PowerCutTest {
     }
   }
 
-  /// The moment when the other node hears of a change, on the clock of the flight recorder.
+  /// A flight recorder event that marks the moment when the other node learns of a change.
   private static final class Heard extends Event {}
 
   private static Heard hear() {
@@ -380,7 +383,8 @@ class PowerCutTest {
     return event;
   }
 
-  /// Watches the syncs of this process with the flight recorder.
+  /// Runs `action`, and asserts that the vote file and its folder were synced before the event that
+  /// `action` returns. The flight recorder records the syncs of this process.
   private void assertVoteFileIsSyncedBefore(Callable<Heard> action) throws Exception {
     Path dump = folder.resolve("syncs.jfr");
     try (var recording = new Recording()) {
@@ -422,7 +426,7 @@ class PowerCutTest {
 
   private RaftLog open(String... founders) {
     applied.clear();
-    links.older = founders.length > 1 ? Set.of("n2") : Set.of(); // the test is n2, with gRPC
+    links.older = founders.length > 1 ? Set.of("n2") : Set.of(); // the test acts as n2, over gRPC
     return new RaftLog(
         new Consensus.Settings(
             CLUSTER,

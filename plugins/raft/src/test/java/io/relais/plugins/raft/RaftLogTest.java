@@ -67,7 +67,7 @@ import org.junit.jupiter.api.parallel.ResourceLockTarget;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Three logs in one process, each with a replica that only remembers its entries.
+/// Tests three Raft logs in one process, each with a replica that only records its entries.
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(value = "heap", mode = ResourceAccessMode.READ, target = ResourceLockTarget.CHILDREN)
 @Tag("modules")
@@ -76,7 +76,7 @@ class RaftLogTest {
   private static final UUID CLUSTER = UUID.randomUUID();
   private static final List<String> ALL = List.of("n1", "n2", "n3");
 
-  /// What a node has on disk besides its log.
+  /// The data that a node has on disk besides its log.
   private record Checkpoint(Position at, List<String> entries) {
     static final Checkpoint NONE = new Checkpoint(Position.NONE, List.of());
   }
@@ -133,7 +133,7 @@ class RaftLogTest {
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final Map<String, TestLinks> links = new TreeMap<>();
   private Duration election = ELECTION;
-  private volatile String stuck = ""; // the node that applies nothing
+  private volatile String stuck = ""; // the name of the node whose replica blocks, if any
 
   @BeforeEach
   void start() {
@@ -173,7 +173,7 @@ class RaftLogTest {
     assertThat(failures).isEmpty();
   }
 
-  /// Side by side, because each log waits for its connections to end.
+  /// Closes all logs in parallel, because each log waits for its connections to close.
   private void closeAll() {
     logs.values().stream()
         .map(log -> CompletableFuture.runAsync(log::close, task -> new Thread(task).start()))
@@ -209,7 +209,8 @@ class RaftLogTest {
                 .collect(Collectors.joining("\n")));
   }
 
-  /// Takes no lock of Ratis, so that it also works in a deadlock.
+  /// Describes the state of a log without taking any Ratis lock, so that this also works during a
+  /// deadlock.
   private static String describe(RaftLog log) {
     RaftServer.Division division = division(log);
     return "%s, %s, closed=%s, flushed=%d, %s"
@@ -244,8 +245,9 @@ class RaftLogTest {
     return replica == null ? List.of() : replica.entries();
   }
 
-  /// Only the first election after a start comes soon. If its votes are split, the next would come
-  /// after the whole timeout, so the nodes start again.
+  /// Restarts the nodes with an election timeout of two minutes. Only the first election after a
+  /// start happens quickly. If its votes are split, the next election would come only after the
+  /// whole timeout, so this method restarts the nodes again.
   private void restartWithLongTimeout(List<String> nodes, List<String> founders) {
     election = Duration.ofMinutes(2);
     await(
@@ -259,7 +261,8 @@ class RaftLogTest {
         });
   }
 
-  /// Reads each node once, because the leader can change at any time.
+  /// Returns the leader if all running nodes agree on it. Reads each node's leader only once,
+  /// because the leader can change at any time.
   private Optional<String> agreedLeader() {
     List<String> reportedLeaders =
         logs.values().stream().map(log -> String.valueOf(log.leader())).distinct().toList();
@@ -267,12 +270,12 @@ class RaftLogTest {
         .filter(node -> reportedLeaders.size() == 1 && logs.containsKey(node));
   }
 
-  /// @return who leads, as all nodes that are up agree
+  /// Waits until all running nodes agree on a leader, and returns its name.
   private String leader() {
     return awaitValue(this::agreedLeader);
   }
 
-  /// Proposes until the entry has come out, as whoever uses the log must.
+  /// Proposes an entry repeatedly until it has been applied, as every user of the log must.
   private void add(String entry) {
     byte[] bytes = entry.getBytes(StandardCharsets.UTF_8);
     String observer = logs.keySet().iterator().next();
@@ -287,9 +290,10 @@ class RaftLogTest {
     awaitFirstEntryOf(log(observer).status().voters());
   }
 
-  /// Ratis ignores the vote of a node with an empty log, because that node may have lost its data.
-  /// A real node copies the log before it becomes a voter, but the three founders of these tests
-  /// vote from the start. So a test must not stop one of them while another is still empty.
+  /// Waits until every running voter has at least one entry. Ratis ignores the vote of a node with
+  /// an empty log, because that node may have lost its data. A real node copies the log before it
+  /// becomes a voter, but the three founders of these tests vote from the start. So a test must not
+  /// stop one founder while another founder's log is still empty.
   private void awaitFirstEntryOf(Set<String> voters) {
     await(
         () ->
@@ -302,7 +306,8 @@ class RaftLogTest {
     links.values().forEach(nodeLinks -> nodeLinks.older = isUsed ? Set.copyOf(ALL) : Set.of());
   }
 
-  /// Ratis does this when an election ends after the close, which no test can time from outside.
+  /// Ratis steps down like this when an election ends after the log was closed. A test cannot
+  /// arrange that timing from outside, so it calls the method directly.
   @Test
   void a_closed_log_that_steps_down_starts_no_thread() throws ReflectiveOperationException {
     add("a");
@@ -426,7 +431,7 @@ class RaftLogTest {
     return entry.build();
   }
 
-  /// Sends n1 a request that names no previous entry, and waits for the response.
+  /// Sends n1 an append request without a previous entry, and waits for the response.
   private void appendAtStart(String leader, long term, long committed, LogEntryProto... entries)
       throws IOException {
     var request =
@@ -468,7 +473,7 @@ class RaftLogTest {
 
   @Test
   void all_nodes_learn_of_a_commit_long_before_the_next_heartbeat() {
-    restartWithLongTimeout(ALL, ALL); // a heartbeat each minute
+    restartWithLongTimeout(ALL, ALL); // one heartbeat per minute
     long begin = System.nanoTime();
 
     for (int i = 0; i < 10; i++) {
@@ -507,8 +512,8 @@ class RaftLogTest {
     assertThat(entries(slow)).isEqualTo(entries(leader));
   }
 
-  /// The size of all reachable byte arrays. Tests run with `DisableExplicitGC`, which a class
-  /// histogram ignores.
+  /// Returns the total size of all reachable byte arrays. Tests run with `DisableExplicitGC`, so
+  /// this uses a class histogram, which collects garbage despite that flag.
   private static long liveArrayBytes() throws JMException {
     String histogram =
         (String)
@@ -535,7 +540,7 @@ class RaftLogTest {
     logs.remove(lost);
     checkpoints.remove(lost);
     add("c");
-    for (String node : others) { // either can be the leader when the lost node joins
+    for (String node : others) { // either node can be the leader when the lost node rejoins
       await(() -> entries(node).contains("c"));
       log(node).requestCheckpoint();
       await(() -> checkpoints.containsKey(node));
@@ -548,7 +553,7 @@ class RaftLogTest {
             () -> setMembers("n1", "n2", "n3"), task -> new Thread(task).start());
     awaitWhileJoining(lost, () -> checkpoints.containsKey(lost));
     log(lost).close();
-    openEmptied(lost); // continues after the checkpoint
+    openEmptied(lost); // resumes from the checkpoint
     awaitWhileJoining(lost, () -> joined.isDone() && isCaughtUpVoter(lost));
     assertThat(joined).isCompleted();
     add("d");
@@ -558,14 +563,16 @@ class RaftLogTest {
     String leader = leader();
     assertThat(log(leader).status().voters()).containsExactlyInAnyOrderElementsOf(ALL);
 
-    // It takes part in elections: it has won one, or there is no next leader without its vote.
+    // Check that the rejoined node takes part in elections: either it has already won one, or the
+    // next leader needs its vote.
     stop(leader.equals(lost) ? others.getFirst() : leader);
     add("e");
     await(() -> entries(lost).contains("e"));
   }
 
-  /// Ratis closes a log whose election timeout passes before it knows that it is a member. A node
-  /// that starts then reopens its log, and so does this method.
+  /// Waits for a condition, and reopens the joining node's log if it closes. Ratis closes a log
+  /// whose election timeout passes before the log knows that it is a member. A real node that is
+  /// starting reopens its log in that case too.
   private void awaitWhileJoining(String node, BooleanSupplier condition) {
     await(
         () -> {
@@ -591,9 +598,9 @@ class RaftLogTest {
     String lost = leader.equals("n3") ? "n2" : "n3";
     List<String> both = List.of(follower, leader);
     stop(follower);
-    add("a"); // so only the leader can be elected again
+    add("a"); // the follower misses this entry, so it cannot win the next election
     await(() -> entries(leader).contains("a"));
-    restartWithLongTimeout(both, List.of()); // it still leads when it has lost its majority
+    restartWithLongTimeout(both, List.of()); // so the leader stays leader after losing its majority
     add("b");
     stop(follower);
     beginChange(leader, both);
@@ -609,7 +616,8 @@ class RaftLogTest {
     await(() -> entries(lost).contains("c"));
   }
 
-  /// Returns when the change is in the log of the leader, which then refuses a second one.
+  /// Starts a membership change, and returns once the change is in the leader's log. It detects
+  /// this by sending the change twice, because the leader refuses the second request.
   private void beginChange(String leader, List<String> voters) {
     RaftLog leading = log(leader);
     Supplier<CompletableFuture<Void>> change =
@@ -658,7 +666,7 @@ class RaftLogTest {
     open("n2", List.of());
     setMembers("n1", "n2");
     closeAll();
-    // As after a crash: n2 has copied the log, and only n1 has the entries that make it a member.
+    // Simulate a crash: n2 has copied the log, but only n1 has the entries that make n2 a member.
     Files.move(folder.resolve("n2"), folder.resolve("unused"));
     Files.move(copied, folder.resolve("n2"));
 
@@ -723,12 +731,13 @@ class RaftLogTest {
             }
             return leading != null;
           } catch (LogException _) {
-            return false; // an election came between
+            return false; // an election interrupted the change
           }
         });
   }
 
-  /// Without founders: it must not vote before it has caught up.
+  /// Opens a node with a separate, initially empty log folder. The node gets no founders, because
+  /// it must not vote before it has caught up.
   private void openEmptied(String node) {
     var replica = new Remembering(node);
     replicas.put(node, replica);

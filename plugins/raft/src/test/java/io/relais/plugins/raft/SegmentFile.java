@@ -14,7 +14,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/// Writes a segment in the format of Ratis.
+/// Writes log segment files in the format of Ratis.
 final class SegmentFile {
   private SegmentFile() {}
 
@@ -27,7 +27,7 @@ final class SegmentFile {
         .build();
   }
 
-  /// @return the offset of each entry
+  /// Writes the entries to a segment file, and returns the byte offset of each entry.
   static List<Integer> write(Path file, List<LogEntryProto> entries) throws IOException {
     var all = new ByteArrayOutputStream();
     all.write("RaftLog1".getBytes(US_ASCII));

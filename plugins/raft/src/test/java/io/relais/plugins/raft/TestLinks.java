@@ -17,11 +17,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The links of a node in a test, which can pretend that members are older, and lose answers.
+/// A node's log links for tests. They can pretend that some members run an older version, and they
+/// can drop responses.
 final class TestLinks implements LogLinks, Peers.Duties, AutoCloseable {
   volatile Set<String> older = Set.of();
 
-  /// Gets each answer to this node. False: it is lost, with its connection.
+  /// Tests each response that this node receives. If the result is false, the response is lost and
+  /// its connection fails.
   volatile Predicate<byte[]> passes = _ -> true;
 
   private final String node;

@@ -6,7 +6,8 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Ports below those that the system hands out, so that nobody takes the port of a stopped node.
+/// Allocates test ports below the system's ephemeral range, so that no other socket takes the port
+/// of a stopped node.
 public final class TestPorts {
   private static final AtomicInteger NEXT =
       new AtomicInteger(12_000 + (int) (ProcessHandle.current().pid() % 15) * 200);

@@ -10,12 +10,12 @@ import redis.clients.jedis.JedisClientConfig;
 import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.util.RedisInputStream;
 
-/// A connection that skips large lists in answers. Redis can limit only the number of entries that
-/// it sends, and one entry can be larger than the heap.
+/// A connection that skips oversized lists in responses. Redis can only limit the number of entries
+/// that it sends, and a single entry can be larger than the heap.
 ///
-/// Owner: one thread. Limits: the strings of one list.
+/// Owner: one thread. Limits: the total size of the strings in one list.
 final class BoundedConnection extends Connection {
-  /// Stands in an answer for a list that was skipped.
+  /// The placeholder for a skipped list in a response.
   enum Skipped {
     TOO_LARGE
   }
@@ -32,7 +32,7 @@ final class BoundedConnection extends Connection {
   @Override
   protected @Nullable Object protocolRead(RedisInputStream in) {
     try {
-      // It is 0 during the login, which the constructor above does.
+      // `listBytesMax` is still 0 during the login, which runs in the superclass constructor.
       return listBytesMax > 0 && in.peek((byte) '*') ? list(in) : super.protocolRead(in);
     } catch (IOException e) {
       throw new JedisConnectionException(e);
@@ -65,13 +65,13 @@ final class BoundedConnection extends Connection {
     return bytes > listBytesMax ? Skipped.TOO_LARGE : all;
   }
 
-  /// @return -1 for null
+  /// @return the length, or -1 for a null value
   private static int length(RedisInputStream in) {
-    in.readByte(); // the type
+    in.readByte(); // the type marker
     return in.readIntCrLf();
   }
 
-  /// The stream's own method bypasses its buffer.
+  /// Skips bytes by reading them, because the stream's own `skip` bypasses its buffer.
   private static void skip(RedisInputStream in, long bytes) {
     for (long i = 0; i < bytes; i++) {
       in.readByte();

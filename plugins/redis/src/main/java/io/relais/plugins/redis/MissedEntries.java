@@ -9,9 +9,9 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.exceptions.JedisDataException;
 
-/// Counts the entries that were trimmed or deleted before a source has read them. IDs have gaps, so
-/// it compares what the source has read with all that was ever added. Redis knows that since
-/// version 7.
+/// Counts the entries that were trimmed or deleted before a source read them. Entry IDs have gaps,
+/// so this class compares the number of entries that the source has read with the number ever added
+/// to the stream. Redis reports that total since version 7.
 ///
 /// Owner: one run of the source.
 final class MissedEntries {
@@ -22,7 +22,8 @@ final class MissedEntries {
   private final String prefix;
   private final Source.Context context;
   private boolean canCount = true;
-  private long accounted = Long.MAX_VALUE; // read, counted as missed, or from before the source
+  // entries that were read, were counted as missed, or predate the source
+  private long accounted = Long.MAX_VALUE;
   private long added;
   private long removed;
 
@@ -37,7 +38,8 @@ final class MissedEntries {
     }
   }
 
-  /// A group that reads from the beginning has all entries ahead that are there now.
+  /// Sets the starting count for a new consumer group. A group that reads from the beginning is
+  /// expected to read all entries that are currently in the stream.
   void onNewGroup(boolean fromBeginning) {
     beforeRead();
     accounted = fromBeginning ? removed : added;

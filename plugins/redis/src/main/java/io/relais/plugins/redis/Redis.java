@@ -29,7 +29,7 @@ public final class Redis {
 
   private Redis() {}
 
-  /// See [ServerUrl#parse]. The path is the number of the database.
+  /// Parses a Redis URL; see [ServerUrl#parse]. The URL's path is the database number.
   public static ServerUrl url(String text) {
     ServerUrl url = ServerUrl.parse(text, "redis", 6379, 6379);
     if (!url.path().matches("\\d{0,4}")) {
@@ -38,7 +38,7 @@ public final class Redis {
     return url;
   }
 
-  /// Among several addresses, this chooses the first primary.
+  /// Connects to Redis. If the URL has several addresses, uses the first server that is a primary.
   static Jedis connect(Remote remote) throws IOException {
     return connect(remote, Jedis::new);
   }
@@ -63,7 +63,8 @@ public final class Redis {
     throw remote.failure(last);
   }
 
-  /// Every user may send `HELLO`, but the usual ACL forbids `ROLE`. Redis 5 has only the latter.
+  /// Whether the server is a primary. Tries `HELLO` first, because every user may send it, whereas
+  /// the usual ACL forbids `ROLE`. Redis 5 only has `ROLE`.
   private static boolean isPrimary(Jedis redis) {
     try {
       return fields(redis.sendCommand(Protocol.Command.HELLO, "2")).get("role")
@@ -74,7 +75,7 @@ public final class Redis {
     }
   }
 
-  /// Reads an answer in which names and values alternate.
+  /// Converts a response of alternating names and values into a map.
   static Map<String, Object> fields(Object response) {
     Map<String, Object> fields = new HashMap<>();
     List<?> all = response instanceof List<?> list ? list : List.of();
@@ -86,8 +87,8 @@ public final class Redis {
     return fields;
   }
 
-  /// Redis repeats the arguments of a command that it does not know. If `AUTH` or `HELLO` was
-  /// renamed, they contain the password.
+  /// Removes the command's arguments from an "unknown command" error, in which Redis echoes them.
+  /// If `AUTH` or `HELLO` was renamed, the arguments contain the password.
   private static Exception withoutArguments(JedisException e) {
     for (Throwable at = e; at != null; at = at.getCause()) {
       Matcher unknown = UNKNOWN_COMMAND.matcher(String.valueOf(at.getMessage()));
@@ -98,8 +99,8 @@ public final class Redis {
     return e;
   }
 
-  /// The address of the primary. It asks all servers, because nodes that chose different primaries
-  /// would each have a log of their own.
+  /// Returns the address of the only primary. Queries all servers, because nodes that chose
+  /// different primaries would each have a separate log.
   static HostAndPort onlyPrimary(Remote remote) throws IOException {
     List<HostAndPort> all =
         remote.url().addresses().stream()

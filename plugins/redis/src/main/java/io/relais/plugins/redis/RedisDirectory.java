@@ -10,13 +10,13 @@ import java.util.Objects;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
-/// Users in Redis, with one key for each. The key is a single argument of a fixed command, so a
-/// user name cannot change the command.
+/// A user directory in Redis, with one key per user. The key is passed as a single argument of a
+/// fixed command, so a user name cannot change the command.
 ///
-/// @param key contains [Directory#USERNAME]
+/// @param key the key template, which contains [Directory#USERNAME]
 public record RedisDirectory(Remote remote, String key, Layout layout, HashFormat format)
     implements Directory {
-  /// What the key of a user holds.
+  /// The Redis data type of a user's key.
   public enum Layout {
     HASH,
     STRING

@@ -10,7 +10,7 @@ import io.relais.spi.toolkit.ConnectionKeys;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A Redis server with users.
+/// The settings of a user directory in Redis.
 public record RedisDirectorySettings(
     @Key("Address of the server: `redis://HOST:PORT/DATABASE`, or `rediss://` for TLS.") String url,
     @Key(value = "Redis key for each user.", defaultValue = "mqtt_user:${username}") String key,

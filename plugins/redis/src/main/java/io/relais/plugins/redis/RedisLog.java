@@ -20,12 +20,12 @@ import redis.clients.jedis.params.XReadParams;
 import redis.clients.jedis.params.XTrimParams;
 import redis.clients.jedis.resps.StreamEntryBinary;
 
-/// The log of a cluster as a stream in Redis 7 or later. The record with the index N has the ID
-/// `0-N`. Redis can lose confirmed records at a fail-over, whatever its settings are.
+/// The log of a cluster, stored as a stream in Redis 7 or later. The record with index N has the ID
+/// `0-N`. Redis can lose confirmed records during a failover, regardless of its settings.
 ///
-/// @param replicas how many must confirm a record
+/// @param replicas the number of replicas that must confirm a record
 public record RedisLog(Remote remote, String stream, int replicas) implements LogServer {
-  private static final int RECORDS_AT_ONCE = 8; // each can be large
+  private static final int RECORDS_AT_ONCE = 8; // few, because each record can be large
 
   @Override
   public String type() {
@@ -153,14 +153,14 @@ public record RedisLog(Remote remote, String stream, int replicas) implements Lo
       }
     }
 
-    /// Jedis would connect again by itself.
+    /// Throws if the connection is closed. Without this check, Jedis would reconnect automatically.
     private void requireOpen(Jedis redis) throws IOException {
       if (!redis.isConnected()) {
         throw new IOException(remote.url() + ": the connection is closed");
       }
     }
 
-    /// Without a flush, which would wait for a server that does not read.
+    /// Disconnects without flushing, because a flush would block if the server is not reading.
     @Override
     public void close() {
       for (Jedis redis : List.of(reading, writing)) {

@@ -10,7 +10,7 @@ import io.relais.spi.toolkit.ConnectionKeys;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// A stream in Redis that keeps the log of a cluster.
+/// The settings of a Redis stream that stores the log of a cluster.
 public record RedisLogSettings(
     @Key(
             value = "Address of the server: `redis://HOST:PORT`, or `rediss://` for TLS.",

@@ -19,15 +19,16 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Reads the topics that a client may use from Redis.
+/// Reads a client's topic permissions from Redis.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread. Calls may block.
 final class RedisPermissions implements PermissionSource {
   private final Remote remote;
   private final @Nullable String key;
   private final Links<Jedis> links;
 
-  /// @param key of the hash of EMQX; null: the sets of mosquitto-go-auth
+  /// @param key the key template of the EMQX-style hash, or null to use the sets of
+  ///   mosquitto-go-auth
   RedisPermissions(Remote remote, @Nullable String key) {
     this.remote = remote;
     this.key = key;
@@ -59,7 +60,8 @@ final class RedisPermissions implements PermissionSource {
       return new Permissions.Rows(
           redis.hgetAll(hashKey).entrySet().stream()
               .map(entry -> row(entry.getKey(), entry.getValue()))
-              .sorted(Comparator.comparing(PermissionRow::allows)) // a hash has no order
+              // deny rules first, because a hash has no order
+              .sorted(Comparator.comparing(PermissionRow::allows))
               .toList());
     } catch (JedisException e) {
       throw remote.failure(e);
@@ -79,8 +81,8 @@ final class RedisPermissions implements PermissionSource {
             .toList());
   }
 
-  /// EMQX reads only `action`, `qos` and `retain`. Other known fields can only restrict access, so
-  /// they apply too.
+  /// Converts a hash field into a permission row. EMQX reads only `action`, `qos` and `retain`. The
+  /// other known fields can only restrict access, so Relais applies them too.
   static PermissionRow row(String topic, String value) {
     Map<String, String> columns = new HashMap<>(Map.of("permission", "allow"));
     if (!value.stripLeading().startsWith("{")) {
@@ -96,7 +98,7 @@ final class RedisPermissions implements PermissionSource {
         }
       }
     } catch (JacksonException e) {
-      columns.put("action", value); // the row reports it as invalid, and allows nothing
+      columns.put("action", value); // the row reports the value as invalid and allows nothing
     }
     return new PermissionRow(columns, List.of(topic));
   }

@@ -10,7 +10,7 @@ import io.relais.spi.toolkit.ConnectionKeys;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of a source of permissions in Redis.
+/// The settings of a permission source in Redis.
 public record RedisPermissionsSettings(
     @Key("Address of the server: `redis://HOST:PORT/DATABASE`, or `rediss://` for TLS.") String url,
     @Key(

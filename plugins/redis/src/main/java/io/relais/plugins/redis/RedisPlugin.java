@@ -4,7 +4,7 @@ import io.relais.spi.Extension;
 import io.relais.spi.Plugin;
 import java.util.List;
 
-/// Redis as a sink, a source, a directory of users, or the keeper of a cluster's log.
+/// Provides Redis as a sink, a source, a user directory, or the storage for a cluster's log.
 public final class RedisPlugin implements Plugin {
   @Override
   public String name() {

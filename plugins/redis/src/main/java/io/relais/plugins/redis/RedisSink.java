@@ -23,23 +23,24 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.params.XAddParams;
 
-/// Adds entries to streams in Redis.
+/// Adds entries to Redis streams.
 ///
-/// Owner: the thread of its follower, which waits while a [Watchdog] sends.
+/// Owner: the thread of the sink's follower, which waits while a [Watchdog] does the sending.
 final class RedisSink implements Sink {
   static final String PAYLOAD = "payload";
 
-  /// The bytes between two waits for answers. They usually fit into the socket.
+  /// The maximum number of bytes to pipeline before waiting for the responses. This amount usually
+  /// fits into the socket's buffer.
   private static final int PART_BYTES = 128 << 10;
 
-  /// The lowest limit that Redis can have for a value or a command. Above its limit, it closes the
-  /// connection.
+  /// The lowest size limit that Redis can be configured with for a value or a command. Redis closes
+  /// the connection if its limit is exceeded.
   private static final int SAFE_BYTES = 1_000_000;
 
   private static final int HANG_UPS_MAX = 3;
 
-  /// The errors that concern one key or entry. All others concern the server, like `OOM`,
-  /// `READONLY`, `LOADING`, `BUSY`, `MISCONF` and `NOREPLICAS`.
+  /// Matches the errors that concern a single key or entry. All other errors concern the server,
+  /// for example `OOM`, `READONLY`, `LOADING`, `BUSY`, `MISCONF` and `NOREPLICAS`.
   private static final Pattern REFUSAL =
       Pattern.compile("WRONGTYPE|NOPERM.*\\bkeys?\\b|ERR.*(exhausted|too large|exceeds maximum)");
 
@@ -75,7 +76,7 @@ final class RedisSink implements Sink {
     }
   }
 
-  /// @param isLarge whether it is one entry that may be above a limit
+  /// @param isLarge whether the part is a single entry that may exceed a Redis size limit
   private void sendPart(List<SinkRecord> part, boolean isLarge)
       throws IOException, InterruptedException {
     for (int hangUps = 0; hangUps < HANG_UPS_MAX; hangUps++) {
@@ -133,7 +134,7 @@ final class RedisSink implements Sink {
     }
   }
 
-  @SuppressWarnings("ArrayAsKeyOfSetOrMap") // Jedis only iterates over it
+  @SuppressWarnings("ArrayAsKeyOfSetOrMap") // Jedis only iterates over the map
   private static Map<byte[], byte[]> fields(SinkRecord record) {
     Map<byte[], byte[]> fields = new LinkedHashMap<>();
     record.headers().stream()

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisException;
 
-/// Streams in Redis.
+/// The settings of a sink that writes to Redis streams.
 @NewKey(2)
 public record RedisSinkSettings(
     @Key(

@@ -20,12 +20,14 @@ import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Reads a stream of Redis in a consumer group, and acknowledges entries after Relais has them.
+/// Reads a Redis stream in a consumer group, and acknowledges entries after Relais has accepted
+/// them.
 ///
-/// @param fromEarliest whether a new group also gets what is already there
+/// @param fromEarliest whether a new group also receives the entries that are already in the stream
 record RedisSource(Remote remote, String stream, String group, boolean fromEarliest)
     implements Source {
-  /// The same on all nodes, so that each finds what another has left unacknowledged.
+  /// The consumer name. All nodes use the same name, so that each node finds the entries that
+  /// another has left unacknowledged.
   private static final String CONSUMER = "relais";
 
   private static final int BATCH_ENTRIES = 64;
@@ -47,7 +49,8 @@ record RedisSource(Remote remote, String stream, String group, boolean fromEarli
       if (hasGroup(redis)) {
         missed.beforeRead();
       } else {
-        // A stream that was created again has lost its groups, and all of its entries are new.
+        // A stream that was deleted and recreated has lost its groups, and all of its entries are
+        // new.
         boolean fromBeginning = fromEarliest || context.hasConnected();
         createGroup(redis, fromBeginning ? "0" : "$");
         missed.onNewGroup(fromBeginning);
@@ -57,7 +60,7 @@ record RedisSource(Remote remote, String stream, String group, boolean fromEarli
       String from = UNACKNOWLEDGED;
       for (long reads = 1; context.isActive(); reads++) {
         if (reads % READS_PER_CHECK == 0) {
-          from = UNACKNOWLEDGED; // a former leader may have read entries after we began
+          from = UNACKNOWLEDGED; // a former leader may have read entries after this run started
         }
         List<?> entries =
             from.equals(NEW) ? readNew(redis, count, missed) : read(redis, from, count);
@@ -72,7 +75,8 @@ record RedisSource(Remote remote, String stream, String group, boolean fromEarli
     }
   }
 
-  /// A full Redis refuses to create a group even if it exists, but lets it read.
+  /// Whether the consumer group exists. Checks by reading, because Redis still allows reads when it
+  /// is out of memory, but rejects creating a group even if the group exists.
   private boolean hasGroup(Jedis redis) {
     try {
       read(redis, UNACKNOWLEDGED, 1);
@@ -103,8 +107,8 @@ record RedisSource(Remote remote, String stream, String group, boolean fromEarli
     }
   }
 
-  /// Each entry is its ID and a list of names and values. The typed commands of Jedis cannot return
-  /// binary or deleted entries.
+  /// Reads entries, each consisting of an ID and a list of alternating names and values. Uses a raw
+  /// command, because the typed Jedis commands cannot return binary or deleted entries.
   private List<?> read(Jedis redis, String from, int count) {
     String millis = String.valueOf(Math.min(250, remote.timeoutMillis() / 4));
     Object streams =
@@ -144,7 +148,8 @@ record RedisSource(Remote remote, String stream, String group, boolean fromEarli
     redis.xack(stream.getBytes(UTF_8), group.getBytes(UTF_8), ids);
   }
 
-  /// Without a field `payload`, the payload is all fields as JSON.
+  /// Converts an entry into a record. If the entry has no `payload` field, the payload is a JSON
+  /// object of all fields.
   private static SourceRecord arrival(List<?> fields, int payloadBytesMax) {
     Map<String, String> textFields = new LinkedHashMap<>();
     byte[] payload = null;

@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A stream in Redis whose entries Relais publishes.
+/// The settings of a source that publishes the entries of a Redis stream.
 public record RedisSourceSettings(
     @Key(
             value = "Address of the server: `redis://HOST:PORT`, or `rediss://` for TLS.",

@@ -1,4 +1,4 @@
-/// Redis as a sink, a source, a directory of users, or the keeper of a cluster's log.
+/// Provides Redis as a sink, a source, a user directory, or the storage for a cluster's log.
 @NullMarked
 package io.relais.plugins.redis;
 

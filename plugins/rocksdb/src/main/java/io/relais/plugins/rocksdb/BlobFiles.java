@@ -13,12 +13,14 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/// Keeps each huge value in a file of its own. In a table file, such a value would be one block,
-/// and RocksDB holds a block of every file that it searches or compacts in native memory.
+/// Stores each very large value in its own blob file. In an SST file, such a value would be a
+/// single block, and RocksDB keeps one block in native memory for every file that it searches or
+/// compacts.
 final class BlobFiles {
   static final String ENDING = ".blob";
 
-  /// More than any record needs with the default payload limit.
+  /// The minimum size of a value that goes into a blob file. No record is this large with the
+  /// default payload limit.
   private static final long VALUE_BYTES_MIN = 2 << 20;
 
   private static final long STEP_BYTES = 16 << 20;
@@ -28,12 +30,14 @@ final class BlobFiles {
 
   private BlobFiles() {}
 
-  /// A file with one value is deleted with that value, so no garbage collection is needed.
+  /// Enables blob files with one value each. Such a file is deleted together with its value, so no
+  /// garbage collection is needed.
   static Options enable(Options options) {
     return options.setEnableBlobFiles(true).setMinBlobSize(VALUE_BYTES_MIN).setBlobFileSize(1);
   }
 
-  /// Unlike a table file, a missing or truncated blob file does not keep RocksDB from opening.
+  /// Checks that all blob files exist and are complete. RocksDB refuses to open if an SST file is
+  /// missing or truncated, but does not check blob files.
   static void checkComplete(RocksDB db, Path folder) throws IOException, RocksDBException {
     for (String name : db.getLiveFiles(false).files) {
       Path file = Path.of(folder.toString(), name);
@@ -53,10 +57,11 @@ final class BlobFiles {
     }
   }
 
-  /// If there are blob files, reads all records. RocksDB compares the checksum of such a value only
-  /// when it reads the value.
+  /// Verifies the blob files, if there are any, by reading all records. RocksDB only verifies a
+  /// blob's checksum when it reads the value.
   ///
-  /// @param afterStep gets the bytes of each step, and returns whether to continue
+  /// @param afterStep receives the number of bytes read in each step, and returns whether to
+  ///   continue
   static void verify(RocksDB db, LongPredicate afterStep) throws RocksDBException {
     if (db.getLongProperty("rocksdb.num-blob-files") == 0) {
       return;
@@ -65,11 +70,13 @@ final class BlobFiles {
     byte[] from = nothing;
     try (var reads = new ReadOptions().setFillCache(false)) {
       long bytes;
-      do { // an open iterator would keep deleted files while the caller pauses
+      // use a new iterator per step, because an open one would pin obsolete files while the caller
+      // pauses
+      do {
         bytes = 0;
         try (RocksIterator records = db.newIterator(reads)) {
           for (records.seek(from); records.isValid(); records.next()) {
-            bytes += records.key(nothing) + records.value(nothing); // only their lengths
+            bytes += records.key(nothing) + records.value(nothing); // fetches only the lengths
             if (bytes >= STEP_BYTES) {
               byte[] last = records.key();
               from = Arrays.copyOf(last, last.length + 1);

@@ -14,13 +14,15 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WalProcessingOption;
 import org.rocksdb.WriteBatch;
 
-/// Finds losses that RocksDB accepts silently. It creates a new store in an empty folder, does not
-/// miss a write-ahead log, and deletes the table files that a truncated manifest does not list.
+/// Detects data loss that RocksDB accepts silently. RocksDB creates a new store in an empty folder,
+/// does not notice a missing write-ahead log (WAL), and deletes the SST files that a truncated
+/// manifest does not list.
 final class FileCheck {
-  /// RocksDB numbers table files, logs and manifests with one counter.
+  /// A summary of the manifest. RocksDB numbers SST files, WAL files and manifests with a single
+  /// counter.
   ///
-  /// @param tableFiles the numbers of the listed table files
-  /// @param lastSequence no write in the table files has a higher sequence number
+  /// @param tableFiles the numbers of the SST files that the manifest lists
+  /// @param lastSequence an upper bound for the sequence numbers of the writes in the SST files
   private record Manifest(long number, List<Long> tableFiles, long lastSequence) {}
 
   private FileCheck() {}
@@ -35,7 +37,7 @@ final class FileCheck {
   static void ofUsedTables(Path folder) throws IOException {
     Manifest manifest = readManifest(folder);
     List<Path> logs = LogCheck.logsIn(folder);
-    // Restored tables may have no log yet. They get their identity when they are first opened.
+    // A restored store may have no WAL yet. Its IDENTITY file is created when it is first opened.
     if (logs.isEmpty() && Files.exists(folder.resolve("IDENTITY"))) {
       throw StoreException.damage("The write-ahead log in " + folder + " is missing", null);
     }
@@ -47,10 +49,11 @@ final class FileCheck {
     }
   }
 
-  /// A gap in the sequence numbers is not enough, because a flush drops deletions that cancel a
-  /// write. The order of the files must also show that the manifest lacks a flush. A running store
-  /// flushes into a table file after it has created the next log. A starting store first flushes,
-  /// then creates a log, and then a manifest.
+  /// Whether writes that precede the oldest WAL file are missing. A gap in the sequence numbers is
+  /// not sufficient evidence, because a flush drops deletions that cancel a write. The file numbers
+  /// must also show that a flush is missing from the manifest. A running store creates the next WAL
+  /// file and then flushes to an SST file. A starting store first flushes, then creates a WAL file,
+  /// and then a manifest.
   private static boolean lacksWritesBefore(Path oldestLog, Manifest manifest, List<Long> tableFiles)
       throws IOException {
     long log = numberOf(oldestLog.getFileName().toString());

@@ -16,19 +16,19 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the write-ahead logs of a store before it is opened. RocksDB reads a log up to the first
-/// damaged record, and ignores the rest. This is right at the end of the newest log, which may be
-/// incomplete after a power cut. Anywhere else, data would be lost without notice.
+/// Checks a store's write-ahead log (WAL) files before the store is opened. RocksDB reads the WAL
+/// up to the first damaged record and ignores the rest. That is correct at the end of the newest
+/// file, which may be incomplete after a power failure. Anywhere else, data would be lost silently.
 ///
-/// Each batch contains its position, and the last position that was synced when it was written
-/// ([Writes#head]). If a complete batch after the damage says that the damaged part was synced,
-/// then data is lost. Otherwise nothing after the damage was ever acknowledged, and RocksDB may
-/// ignore it.
+/// Each batch contains its own position and the last position that had been synced when the batch
+/// was written ([Writes#head]). If a complete batch after the damage shows that the damaged part
+/// had been synced, data has been lost. Otherwise, nothing after the damage was ever acknowledged,
+/// and RocksDB may ignore it.
 ///
-/// A log consists of blocks of 32 KiB. A record starts with a checksum (4 bytes, CRC-32C of type
-/// and data, rotated and offset), a length (2 bytes) and a type (1 byte), all little-endian. It
-/// does not continue in the next block. A batch is a single record, or several: a first, middle
-/// ones and a last.
+/// A WAL file consists of 32 KiB blocks. A record starts with a checksum (4 bytes, CRC-32C of type
+/// and data, rotated and offset), a length (2 bytes) and a type (1 byte), all little-endian. A
+/// record never spans blocks. A batch is either a single record, or is split into a first record,
+/// any number of middle records and a last record.
 public final class LogCheck {
   private static final int BLOCK = 32 * 1024;
   private static final int HEADER = 7;
@@ -39,18 +39,18 @@ public final class LogCheck {
 
   private long lastWhole = -1; // position of the last batch before the damage
   private @Nullable Damage damage;
-  private long firstBehind = -1; // position of the first batch behind it
+  private long firstBehind = -1; // position of the first batch after the damage
   private boolean wasSynced;
 
   private LogCheck() {}
 
-  /// @param folder the folder of a store, which may not exist
-  /// @return the first damage; empty if only the end of the log is incomplete
+  /// @param folder the store's folder, which does not have to exist
+  /// @return the first damage, or an empty list if the WAL is intact or only its end is incomplete
   public static List<Damage> check(Path folder) throws IOException {
     return check(folder, false);
   }
 
-  /// Like [#check], but also removes an incomplete end.
+  /// Like [#check], but also truncates an incomplete end of the WAL.
   public static List<Damage> checkAndCut(Path folder) throws IOException {
     return check(folder, true);
   }
@@ -61,7 +61,8 @@ public final class LogCheck {
     return damage == null ? List.of() : List.of(damage);
   }
 
-  /// RocksDB's sequence number of the first batch in a log; 0 if the log has no intact beginning.
+  /// Returns RocksDB's sequence number of the first batch in a WAL file, or 0 if the file does not
+  /// begin with an intact record.
   static long firstSequence(Path log) throws IOException {
     try (InputStream in = Files.newInputStream(log)) {
       ByteBuffer block = ByteBuffer.wrap(in.readNBytes(BLOCK)).order(ByteOrder.LITTLE_ENDIAN);
@@ -71,7 +72,8 @@ public final class LogCheck {
     }
   }
 
-  /// The oldest comes first. A name grows by a digit after a million files.
+  /// Returns the WAL files, oldest first. Sorts by length first, because the names grow by a digit
+  /// after a million files.
   static List<Path> logsIn(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       return List.of();
@@ -99,7 +101,8 @@ public final class LogCheck {
     LogCheck check = read(logs);
     Damage damage = check.damage;
     if (damage != null && !check.wasSynced && cuts) {
-      // If a newer log has batches, it stays, because RocksDB may no longer need the older one.
+      // Do not truncate if a newer WAL file has batches, because RocksDB may no longer need the
+      // older, damaged file.
       if (check.firstBehind < 0 || damage.file().equals(logs.getLast())) {
         cut(damage, logs);
       }
@@ -107,9 +110,11 @@ public final class LogCheck {
     return damage != null && check.wasSynced ? List.of(damage) : List.of();
   }
 
-  /// RocksDB can do this itself. But with some data that a power cut leaves, it never finishes.
+  /// Truncates the WAL at the given point. RocksDB can do this itself, but it never finishes on
+  /// some of the data that a power failure leaves.
   ///
-  /// @param logs those after the end are emptied, because they contain no complete batch
+  /// @param logs all WAL files. The files after the one that contains `end` are emptied, because
+  ///   they contain no complete batch
   private static void cut(Damage end, List<Path> logs) throws IOException {
     for (Path log : logs.reversed()) {
       boolean isLast = log.equals(end.file());
@@ -153,11 +158,11 @@ public final class LogCheck {
           return;
         }
         onDamage(log, start + at);
-        at++; // a whole record may follow anywhere behind it
+        at++; // an intact record may start at any later byte
       }
     }
     if (block.limit() < BLOCK && at < block.limit() && !isZero(block, at)) {
-      onDamage(log, start + at); // a header that is cut off
+      onDamage(log, start + at); // a truncated header
     }
   }
 
@@ -175,7 +180,7 @@ public final class LogCheck {
     }
     if (block.get(data + Writes.HEADER) != Writes.PUT
         || block.get(data + Writes.HEADER + 2) != Writes.HEAD_KEY) {
-      return; // none of ours
+      return; // not a batch that Relais wrote
     }
     ByteBuffer head =
         block.slice(data + Writes.HEAD_AT, 2 * Long.BYTES).order(ByteOrder.BIG_ENDIAN);
@@ -191,7 +196,7 @@ public final class LogCheck {
     wasSynced |= lastWhole >= 0 && synced > lastWhole || synced >= firstBehind;
   }
 
-  /// @return the length of the data; -1 if this is not a complete record
+  /// @return the length of the record's data, or -1 if no complete record starts here
   private static int length(ByteBuffer block, int at) {
     int length = block.getShort(at + 4) & 0xFFFF;
     int type = block.get(at + 6);

@@ -46,8 +46,8 @@ public record RocksEngine() implements TableEngine {
     return LogCheck.checkAndCut(folder);
   }
 
-  /// Table files and blob files never change, so the copy has hard links to them, if the file
-  /// system can do that.
+  /// Copies a store. SST files and blob files never change, so they are hard-linked if the file
+  /// system supports it.
   @Override
   public void copy(Path from, Path to) throws IOException {
     try (Stream<Path> files = Files.list(from)) {
@@ -67,7 +67,7 @@ public record RocksEngine() implements TableEngine {
       Files.createLink(link, file);
       return true;
     } catch (FileSystemException | UnsupportedOperationException e) {
-      return false; // if the disk is the cause, the copy fails too
+      return false; // if the cause is a disk error, the fallback copy fails too
     }
   }
 }

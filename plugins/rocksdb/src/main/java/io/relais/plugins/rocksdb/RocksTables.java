@@ -37,30 +37,32 @@ import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/// Tables in RocksDB. Its write-ahead log makes synced writes durable.
+/// Stores the tables in RocksDB, whose write-ahead log (WAL) makes synced writes durable.
 ///
 /// Owner: the applier. [#reclaim] works on its own thread, and any thread may call [#checkpoint].
-/// Limits: native memory for the cache and two write buffers. To merge files, RocksDB temporarily
-/// needs the disk space of up to [#MERGED_BUFFERS] write buffers. [#usableBytes] does not include
-/// this space.
+/// Limits: native memory for the block cache and two memtables. A compaction temporarily needs disk
+/// space of up to [#COMPACTION_MEMTABLES] times the memtable size. [#usableBytes] does not count
+/// this space as usable.
 public final class RocksTables implements Tables {
   private static final long WRITE_BUFFER_MAX = 64L << 20;
   private static final long WRITE_BUFFER_MIN = 2L << 20;
 
-  private static final double WRITE_BUFFER_BLOOM = 0.02; // of a write buffer
+  // Bloom filter size as a fraction of the memtable size
+  private static final double WRITE_BUFFER_BLOOM = 0.02;
 
-  // The cache is one part. RocksDB would make 64, none of which could hold the filter of a file
-  // with
-  // millions of small records, so each read of such a file would read its filter from the disk.
+  // Use one block cache shard. By default, RocksDB creates 64, none of which could hold the filter
+  // of an SST file with millions of small records. Each read of such a file would then load its
+  // filter from disk.
   private static final int CACHE_PARTS_LOG = 0;
 
-  // In write buffers. Four files of the first level are merged with the level below, which is
-  // as large, while one more of each is written; other merges are bounded by the whole.
+  // Both sizes are multiples of the memtable size. A compaction merges four level-0 files with the
+  // next level, which is equally large, while one more file of each is written. Other compactions
+  // are limited to the same total.
   private static final int LEVEL_BASE_BUFFERS = 4;
   private static final int MERGED_BUFFERS = 12;
 
-  // Files that are not merged yet then stay as they are, because too many of them would stop
-  // writes.
+  // With more level-0 files than this and no space to compact them, `reclaim` does nothing, because
+  // too many level-0 files would stop writes.
   private static final int NEW_FILES_MAX = 16;
 
   private static final Pattern READ_ERROR =
@@ -78,7 +80,8 @@ public final class RocksTables implements Tables {
   private final ReadOptions reads = new ReadOptions();
   private final AtomicBoolean reclaiming = new AtomicBoolean();
   private @Nullable Thread reclaimer;
-  private final Object copying = new Object(); // a copy in progress is not closed under
+  // keeps the store from closing while a checkpoint is in progress
+  private final Object copying = new Object();
   private boolean closed;
 
   private RocksTables(
@@ -100,8 +103,8 @@ public final class RocksTables implements Tables {
 
   /// Opens the tables in a folder, and creates them if necessary.
   ///
-  /// @param cacheBytes size of the read cache
-  /// @throws StoreException if they cannot be read
+  /// @param cacheBytes the size of the block cache
+  /// @throws StoreException if the tables cannot be read
   public static RocksTables open(Path folder, long cacheBytes) {
     return open(folder, cacheBytes, false);
   }
@@ -120,7 +123,7 @@ public final class RocksTables implements Tables {
     Options options =
         options(cache, bloom, writeBufferBytes)
             .setSstFileManager(files)
-            // The log would take the room of a write buffer in advance.
+            // With fallocate, the WAL preallocates as much disk space as a memtable takes.
             .setAllowFAllocate(folder.toFile().getUsableSpace() > 4 * writeBufferBytes)
             .setCreateIfMissing(!readOnly);
     try {
@@ -138,8 +141,9 @@ public final class RocksTables implements Tables {
     }
   }
 
-  /// On a small disk, the write buffer and its log must be smaller. So must the write buffer on a
-  /// machine with little memory, which the size of the heap reveals.
+  /// Chooses the memtable size. On a small disk, the memtable and its WAL must be smaller. The
+  /// memtable must also be smaller on a machine with little memory, which is inferred from the heap
+  /// size.
   private static long writeBufferBytes(Path folder) {
     try {
       Files.createDirectories(folder);
@@ -153,7 +157,8 @@ public final class RocksTables implements Tables {
     }
   }
 
-  /// Tracks the size of all files, and prevents merges that would not fit on the disk.
+  /// Creates the manager that tracks the total size of the files and prevents compactions that
+  /// would not fit on the disk.
   private static SstFileManager fileManager(Path folder) {
     try {
       return new SstFileManager(Env.getDefault());
@@ -187,8 +192,9 @@ public final class RocksTables implements Tables {
         .setMaxBackgroundJobs(2)
         .setMaxOpenFiles(512)
         .setParanoidChecks(true)
-        .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery) // LogCheck looked before
-        .setRecycleLogFileNum(0) // LogCheck reads the plain form
+        // LogCheck has already checked the WAL
+        .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
+        .setRecycleLogFileNum(0) // LogCheck only reads the non-recycled WAL format
         .setAllowConcurrentMemtableWrite(false) // there is one writer
         .setEnableWriteThreadAdaptiveYield(false)
         .setStatsDumpPeriodSec(0)
@@ -234,7 +240,8 @@ public final class RocksTables implements Tables {
 
   static StoreException failure(String operation, Path folder, RocksDBException e) {
     String message = "Cannot %s the store in %s: %s".formatted(operation, folder, e.getMessage());
-    // Only the text tells these apart: RocksDB also reports some I/O errors as corruption.
+    // Only the message distinguishes these cases, because RocksDB also reports some I/O errors as
+    // corruption.
     if (READ_ERROR.matcher(message).find()) {
       return StoreException.readError(message, e);
     }
@@ -251,8 +258,8 @@ public final class RocksTables implements Tables {
     long free = folder.toFile().getUsableSpace();
     long stored = files.getTotalSize();
     long toFlush = number("rocksdb.cur-size-all-mem-tables");
-    // Leave room for the log while a write buffer is being written.
-    // A limit below what is stored would fail the next flush, and all writes after it.
+    // Leave room for the WAL while a memtable is being flushed. A limit below the stored size would
+    // fail the next flush and all later writes.
     files.setMaxAllowedSpaceUsage(stored + Math.max(free / 2 + 1, free - 2 * writeBufferBytes));
     return free - toFlush - toMerge(stored);
   }
@@ -269,7 +276,7 @@ public final class RocksTables implements Tables {
     }
   }
 
-  /// The log is about as large as the write buffers.
+  /// Estimates the WAL size from the memtables, which are about as large.
   @Override
   public OptionalLong settledBytes() {
     return reclaiming.get()
@@ -298,7 +305,7 @@ public final class RocksTables implements Tables {
                     db.flush(flush);
                     db.compactRange(null, null, null, compact);
                   } catch (RocksDBException e) {
-                    // The next write will have the same error, and end the process.
+                    // The next write will get the same error, which makes the process exit.
                     System.getLogger(RocksTables.class.getName())
                         .log(
                             System.Logger.Level.WARNING,
@@ -367,13 +374,13 @@ public final class RocksTables implements Tables {
   public void scrub(LongPredicate afterFile) {
     for (LiveFileMetaData live : db.getLiveFilesMetaData()) {
       Path file = Path.of(live.path(), live.fileName());
-      // Without the options of the tables, so that the read cache stays as it is.
+      // Use default options instead of the store's, so that the block cache is not affected.
       try (var plain = new Options();
           var reader = new SstFileReader(plain)) {
         reader.open(file.toString());
         reader.verifyChecksum();
       } catch (RocksDBException e) {
-        if (isLive(live.fileName())) { // otherwise, a merge has replaced the file
+        if (isLive(live.fileName())) { // otherwise, a compaction has replaced the file
           throw Files.exists(file)
               ? failure("verify", e)
               : StoreException.damage("The file " + file + " is missing", e);
@@ -397,7 +404,7 @@ public final class RocksTables implements Tables {
   @Override
   public void verifyCheckpoint(Path checkpoint) {
     try {
-      // A write may have been under way, so the end of the log can be incomplete.
+      // A write may have been in progress, so the end of the WAL can be incomplete.
       TableEngine.requireNone(LogCheck.check(checkpoint));
       try (Tables copy = openToRead(checkpoint, 1 << 20)) {
         copy.verify();

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Each store is built from a script: `w` writes a batch, `f` flushes, and `r` restarts.
+/// Tests [FileCheck] on stores that are built from a script: `w` writes a batch, `f` flushes, and
+/// `r` restarts.
 class FileCheckTest {
   private static final int RECORD_HEADER_BYTES = 7;
 
@@ -115,7 +116,8 @@ class FileCheckTest {
     return tables;
   }
 
-  /// The batch ends like one that completes a QoS 2 flow: with a deletion that cancels a write.
+  /// Writes a batch that ends like the last batch of a QoS 2 flow: with a deletion that cancels a
+  /// write.
   private void write(Tables tables) {
     var writes = new Writes();
     writes.put(key(batches), new ByteWriter(8).sized("value"));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Values that have a file of their own.
+/// Tests values that are so large that RocksDB stores each in its own blob file.
 class HugeValuesTest {
   private static final int VALUE_BYTES = 3 << 20;
 

@@ -31,7 +31,8 @@ class LogCheckTest {
     whole = new byte[0];
   }
 
-  /// A log without a clean end: a copy of what lies there while the store is open.
+  /// Creates a write-ahead log without a clean end, by copying the store's files while the store is
+  /// open.
   @BeforeEach
   void write() throws IOException {
     Path state = folder.resolve("open");

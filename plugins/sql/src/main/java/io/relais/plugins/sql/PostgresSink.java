@@ -30,12 +30,12 @@ import org.postgresql.util.ServerErrorMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Writes points to PostgreSQL, each part of a batch in one transaction.
+/// Writes points to PostgreSQL, with one transaction for each part of a batch.
 ///
-/// The driver runs on a virtual thread, because only there does an interrupt end a blocked read or
-/// write of a socket.
+/// The driver runs on a virtual thread, because an interrupt only aborts a blocked socket read or
+/// write on a virtual thread.
 ///
-/// Owner: the thread of its follower. The connection belongs to the virtual thread.
+/// Owner: the thread of the sink's follower. The connection belongs to the virtual thread.
 public final class PostgresSink implements Sink {
   private static final Logger LOG = LoggerFactory.getLogger(PostgresSink.class);
   private static final int PART_BYTES = 2_000_000;
@@ -77,8 +77,9 @@ public final class PostgresSink implements Sink {
     }
   }
 
-  /// Invalid data, a constraint, the check of a view, a limit, a trigger, or row-level security.
-  /// The last has the same code as a missing privilege.
+  /// Whether an error was caused by a row: invalid data, a constraint, a view's check option, a
+  /// limit, a trigger, or row-level security. A row-level security violation has the same SQLSTATE
+  /// as a missing privilege, so it is recognized by the reporting routine.
   private static boolean concernsRow(SQLException e) {
     ServerErrorMessage serverError =
         e instanceof PSQLException known ? known.getServerErrorMessage() : null;
@@ -133,7 +134,7 @@ public final class PostgresSink implements Sink {
     Connection open = connection;
     try (Statement statement = open.createStatement()) {
       open.setAutoCommit(false);
-      // The server must give up too, or it would keep its locks after the network has failed.
+      // The server must time out too, or it would keep its locks after a network failure.
       statement.execute(
           "SET LOCAL statement_timeout = %1$s; SET LOCAL idle_in_transaction_session_timeout = %1$s"
               .formatted(destination.timeout().toMillis()));
@@ -163,8 +164,10 @@ public final class PostgresSink implements Sink {
     properties.setProperty("ApplicationName", "Relais");
     properties.setProperty("socketTimeout", String.valueOf(destination.timeout().toSeconds() + 5));
     properties.setProperty("maxResultBuffer", "1M");
-    properties.setProperty("prepareThreshold", "0"); // the columns change, and poolers need it
-    properties.setProperty("logServerErrorDetail", "false"); // it would repeat whole rows
+    // no server-side prepared statements: the columns change, and connection poolers require this
+    properties.setProperty("prepareThreshold", "0");
+    // the error detail would contain whole rows
+    properties.setProperty("logServerErrorDetail", "false");
     String url =
         "jdbc:postgresql://%s:%s/%s"
             .formatted(

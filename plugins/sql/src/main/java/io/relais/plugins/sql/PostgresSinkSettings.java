@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A schema in PostgreSQL, with or without TimescaleDB.
+/// The settings of a sink that writes to a PostgreSQL schema, with or without TimescaleDB.
 public record PostgresSinkSettings(
     @Key(
             value = "Address of the server: `postgresql://HOST:PORT`.",
@@ -61,7 +61,8 @@ public record PostgresSinkSettings(
       throw new IllegalArgumentException(
           "has the port %d; it must be 1 to 65535".formatted(Urls.port(parsed)));
     }
-    // Parameters would reach the driver, which can load classes and read files.
+    // Reject URL parameters, because they would reach the driver, which can load classes and read
+    // files.
     if (Urls.host(parsed) == null || !url.matches("postgres(ql)?://[^/?#@%]+/?")) {
       throw new IllegalArgumentException(
           "must look like postgresql://example.com:5432; database, username and password are separate settings");

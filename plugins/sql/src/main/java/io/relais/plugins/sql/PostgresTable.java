@@ -31,13 +31,14 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The table of a measurement during one transaction. Each transaction reads the columns again, so
-/// operators and other nodes may change the table at any time.
+/// The table of a measurement, for the duration of one transaction. Each transaction reads the
+/// columns again, so operators and other nodes may change the table at any time.
 ///
-/// The key of a row is its time and `point_id`, a hash of the whole point. So a repeated point adds
-/// no row, and points within the same microsecond stay apart.
+/// A row's primary key is its time and `point_id`, a hash of the whole point. So a duplicate point
+/// adds no row, and different points within the same microsecond get separate rows.
 ///
-/// Owner: the thread of the connection. Limits: 300 columns, so that any row fits into a page.
+/// Owner: the connection's thread. Limits: 300 columns, so that any row fits into a PostgreSQL
+/// page.
 final class PostgresTable {
   private static final int COLUMNS_MAX = 300;
   private static final int NAME_BYTES_MAX = 63;
@@ -46,7 +47,8 @@ final class PostgresTable {
       Map.of(
           "int2", (long) Short.MAX_VALUE, "int4", (long) Integer.MAX_VALUE, "int8", Long.MAX_VALUE);
 
-  /// The comment of a column of texts that gives its name to numbers when they come.
+  /// The SQL comment that marks a text column as renamable. If numbers arrive for the same field,
+  /// the text column is renamed, and the numbers get the plain name.
   private static final String YIELDS = "Relais adds _text to this name if numbers arrive";
 
   private static final String COLUMNS =
@@ -63,18 +65,20 @@ final class PostgresTable {
   }
 
   private final Connection connection;
-  private final String table; // quoted, with its schema
+  private final String table; // quoted and schema-qualified
   private final Map<String, Kind> columns = new HashMap<>();
   private final Map<String, String> identifiers = new HashMap<>();
   private final Set<String> used = new LinkedHashSet<>(KEY);
   private final List<String> additions = new ArrayList<>();
-  private final Map<String, Long> integers = new HashMap<>(); // the largest value, by column
-  private final Set<String> numbers = new HashSet<>(); // the fields that have some now
+  // the maximum value of each integer column
+  private final Map<String, Long> integers = new HashMap<>();
+  // the fields that have numeric values in the points being inserted
+  private final Set<String> numbers = new HashSet<>();
   private final Set<String> yielding = new HashSet<>();
   private final List<String> addedTexts = new ArrayList<>();
   private final MessageDigest digest;
-  private int width; // the columns without those of the system
-  private String unplaced = ""; // the last name that got no column
+  private int width; // the number of columns, excluding system columns
+  private String unplaced = ""; // the last column that could not be added because of the limit
 
   private PostgresTable(Connection connection, String schema, String measurement) {
     try {
@@ -142,7 +146,8 @@ final class PostgresTable {
     }
   }
 
-  /// The quoted schema of TimescaleDB, or null if the database does not have the extension.
+  /// Returns the quoted name of TimescaleDB's schema, or null if the database does not have the
+  /// extension.
   static @Nullable String timescaleSchema(Connection connection) throws SQLException {
     try (Statement query = connection.createStatement();
         ResultSet result =
@@ -184,7 +189,8 @@ final class PostgresTable {
             .formatted(table, unplaced, COLUMNS_MAX));
   }
 
-  /// Gives the plain name of a field to its numbers, also if a text came first.
+  /// Renames a field's text column when numbers arrive for the field, so that the numbers get the
+  /// plain column name even if a string arrived first.
   private void preferNumbers(List<Point> points) throws SQLException {
     for (Point point : points) {
       for (Field field : point.fields()) {
@@ -214,7 +220,7 @@ final class PostgresTable {
     row.put("point_id", id(point));
     for (var tag : point.tags().entrySet()) {
       if (!place(row, tag.getKey(), Kind.TEXT, storable(tag.getValue()))) {
-        return false; // without the tag, the row would belong to another series
+        return false; // without the tag, the row would belong to a different series
       }
     }
     int placed = 0;
@@ -247,8 +253,9 @@ final class PostgresTable {
     return fits;
   }
 
-  /// Puts a value into the column of its name. If that is taken or has another type, the name gets
-  /// a suffix.
+  /// Puts a value into the column with the given name, and adds the column if needed. If the row
+  /// already has a value in that column, or the column has another type, a suffix is added to the
+  /// name.
   private boolean place(Map<String, Object> row, String name, Kind kind, Object value) {
     String column = identifiers.computeIfAbsent(name, this::identifier);
     if (!columns.containsKey(column)) {
@@ -276,9 +283,9 @@ final class PostgresTable {
     return true;
   }
 
-  /// A column of integers refuses `21.0`.
+  /// Converts a number to a `long` for an integer column, which would reject `21.0`.
   ///
-  /// @return null if the column cannot hold the value
+  /// @return the value to write, or null if the column cannot hold the value
   private @Nullable Object fitted(String column, Object value) {
     Long maxValue = integers.get(column);
     if (maxValue == null || !(value instanceof Number number)) {
@@ -307,7 +314,8 @@ final class PostgresTable {
     return hash(all.toString());
   }
 
-  /// PostgreSQL would cut a long name, and two names could become the same. So it ends in a hash.
+  /// Returns the SQL identifier for a name. A long name is shortened and ends in a hash, because
+  /// PostgreSQL's own truncation could make two names identical.
   private String identifier(String name) {
     String clean = new String(storable(name).getBytes(UTF_8), UTF_8);
     byte[] bytes = clean.getBytes(UTF_8);
@@ -316,7 +324,7 @@ final class PostgresTable {
     }
     String suffix = "_" + HexFormat.of().toHexDigits((int) hash(name));
     int end = NAME_BYTES_MAX - suffix.length();
-    while ((bytes[end] & 0xC0) == 0x80) { // within a character
+    while ((bytes[end] & 0xC0) == 0x80) { // inside a multi-byte UTF-8 character
       end--;
     }
     return new String(bytes, 0, end, UTF_8) + suffix;

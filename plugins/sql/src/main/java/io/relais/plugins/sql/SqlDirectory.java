@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Users in a table of PostgreSQL, MySQL or MariaDB.
+/// A user directory in a PostgreSQL, MySQL or MariaDB table.
 ///
 /// @param isVerified whether the server must use TLS and have a certificate for the host
 public record SqlDirectory(Remote remote, boolean isVerified, SqlQuery query, HashFormat format)
     implements Directory {
   static final String POSTGRESQL = "postgresql";
 
-  /// See [ServerUrl#parse]. The path is the database.
+  /// Parses a database URL; see [ServerUrl#parse]. The URL's path is the database name.
   public static ServerUrl url(String given) {
     String text =
         given.replaceFirst("^postgres:", "postgresql:").replaceFirst("^mariadb:", "mysql:");
@@ -60,7 +60,8 @@ public record SqlDirectory(Remote remote, boolean isVerified, SqlQuery query, Ha
       try (PreparedStatement statement = connection.prepareStatement(query.sql())) {
         statement.setMaxRows(2);
         statement.setQueryTimeout(
-            Math.ceilDiv(remote.timeoutMillis(), 1_000)); // so that the server stops working on it
+            // so that the server also aborts the query
+            Math.ceilDiv(remote.timeoutMillis(), 1_000));
         for (int i = 0; i < query.parameters().size(); i++) {
           statement.setString(
               i + 1, query.parameters().get(i).equals("username") ? username : clientId);
@@ -98,7 +99,8 @@ public record SqlDirectory(Remote remote, boolean isVerified, SqlQuery query, Ha
           : new Finding.Stored(format, hash, requireNonNullElse(salt, ""), groups);
     }
 
-    /// An array of SQL or JSON, or names with commas between them.
+    /// Reads the `groups` column, which can be an SQL array, a JSON array or a comma-separated list
+    /// of names.
     private static List<String> groups(ResultSet row) throws SQLException {
       String text = requireNonNullElse(row.getString("groups"), "").strip();
       Object[] names;

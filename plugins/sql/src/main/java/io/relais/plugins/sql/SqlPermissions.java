@@ -21,9 +21,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Reads the rules of a client with a query of EMQX, or its topics with one of mosquitto-go-auth.
+/// Reads a client's access rules with an EMQX-style query, or its allowed topics with a
+/// mosquitto-go-auth query.
 ///
-/// Owner: any thread that may wait.
+/// Owner: any thread. Calls may block.
 final class SqlPermissions implements PermissionSource {
   private static final String ACCESS = "acc";
   private static final Pattern NUMBERED = Pattern.compile("\\$([12])\\b");
@@ -40,7 +41,7 @@ final class SqlPermissions implements PermissionSource {
     links = new Links<>(server.remote(), unused -> server.connect(), SqlServer::close);
   }
 
-  /// @throws IllegalArgumentException with what is wrong
+  /// @throws IllegalArgumentException if the query is invalid. The message describes the problem
   static SqlQuery parse(String text) {
     if (text.contains("${")) {
       return new SqlQuery(
@@ -99,7 +100,8 @@ final class SqlPermissions implements PermissionSource {
         if (name.equals(ACCESS)) {
           statement.setInt(parameterIndex++, access);
         } else if (server.remote().url().scheme().equals(SqlDirectory.POSTGRESQL)) {
-          // Without a type, so that it fits a column of numbers, UUIDs or addresses too.
+          // Bind the value without a type, so that it also matches a numeric, UUID or IP address
+          // column.
           statement.setObject(parameterIndex++, request.value(name), Types.OTHER);
         } else {
           statement.setString(parameterIndex++, request.value(name));
@@ -142,7 +144,8 @@ final class SqlPermissions implements PermissionSource {
     return new PermissionRow(values, topics(row, columns));
   }
 
-  /// A missing topic is returned as an empty one, which the row reports as invalid.
+  /// Returns the topics of a row. A missing topic is returned as an empty string, which the
+  /// `PermissionRow` reports as invalid.
   private static List<String> topics(ResultSet row, List<String> columns) throws SQLException {
     String topic = columns.contains("topic") ? row.getString("topic") : null;
     if (topic == null

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of a source of permissions in a database.
+/// The settings of a permission source in an SQL database.
 public record SqlPermissionsSettings(
     @Key(
             "Address of the database: `postgresql://HOST:PORT/DATABASE`, or `mysql://HOST:PORT/DATABASE` for MySQL and MariaDB.")

@@ -4,7 +4,7 @@ import io.relais.spi.Extension;
 import io.relais.spi.Plugin;
 import java.util.List;
 
-/// PostgreSQL as a sink, and users in PostgreSQL, MySQL or MariaDB.
+/// Provides PostgreSQL as a sink, and PostgreSQL, MySQL or MariaDB as a user directory.
 public final class SqlPlugin implements Plugin {
   @Override
   public String name() {

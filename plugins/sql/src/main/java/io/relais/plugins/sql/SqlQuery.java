@@ -3,16 +3,17 @@ package io.relais.plugins.sql;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// A query whose placeholders have become parameters. So what a client sends is never part of the
-/// SQL text.
+/// A query whose placeholders have been replaced with bind parameters, so that client input is
+/// never part of the SQL text.
 ///
-/// @param sql has a `?` for each parameter
-/// @param parameters `username` or `clientid` for each `?`
+/// @param sql the SQL text, with a `?` for each parameter
+/// @param parameters the placeholder name for each `?`, such as `username` or `clientid`
 public record SqlQuery(String sql, List<String> parameters) {
-  /// People often put quotes around a placeholder, but a parameter must not have any.
+  /// Matches a placeholder including any quotes around it. Users often quote placeholders, but a
+  /// bind parameter must not be quoted.
   private static final Pattern PLACEHOLDER = Pattern.compile("('?)\\$\\{(username|clientid)}\\1");
 
-  /// @throws IllegalArgumentException with what is wrong
+  /// @throws IllegalArgumentException if the query is invalid. The message describes the problem
   public static SqlQuery parse(String text) {
     List<String> parameters =
         PLACEHOLDER.matcher(text).results().map(match -> match.group(2)).toList();

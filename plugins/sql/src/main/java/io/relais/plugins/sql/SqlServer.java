@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /// Connects to PostgreSQL, MySQL or MariaDB, for short queries.
 ///
-/// @param isVerified whether it needs TLS with a certificate that is trusted
+/// @param isVerified whether the server must use TLS with a trusted certificate
 record SqlServer(Remote remote, boolean isVerified) {
   private static final String ANSWER_BYTES_MAX = String.valueOf(1 << 20);
 
@@ -50,7 +50,8 @@ record SqlServer(Remote remote, boolean isVerified) {
 
   private Connection postgresql(ServerUrl.Address address, Properties properties)
       throws SQLException {
-    // These are set although empty, so the driver takes no credentials from the home directory.
+    // These are set to empty values so that the driver takes no credentials from the home
+    // directory.
     properties.setProperty("sslcert", "");
     properties.setProperty("sslkey", "");
     properties.setProperty("gssEncMode", "disable");
@@ -65,13 +66,15 @@ record SqlServer(Remote remote, boolean isVerified) {
     properties.setProperty("connectTimeout", String.valueOf(timeoutSeconds()));
     properties.setProperty("socketTimeout", String.valueOf(timeoutSeconds() + 1));
     properties.setProperty("maxResultBuffer", ANSWER_BYTES_MAX);
-    properties.setProperty("prepareThreshold", "0"); // for poolers; parameters are still bound
-    properties.setProperty("logServerErrorDetail", "false"); // it could repeat a row
+    // for connection poolers; parameters are still bound
+    properties.setProperty("prepareThreshold", "0");
+    properties.setProperty("logServerErrorDetail", "false"); // the error detail could contain a row
     String database = URLEncoder.encode(remote.url().path(), UTF_8);
     return PostgresDriver.connect("jdbc:postgresql://" + address + "/" + database, properties);
   }
 
-  /// The driver has no mode that uses TLS only if the server can.
+  /// Connects with TLS, and falls back to plain text if TLS fails and verification is not required.
+  /// The driver has no mode that uses TLS only if the server supports it.
   private Connection mysql(ServerUrl.Address address, Properties properties) throws SQLException {
     try {
       return mysql(address, properties, isVerified ? "verify-full" : "trust");
@@ -94,8 +97,10 @@ record SqlServer(Remote remote, boolean isVerified) {
     if (ca != null) {
       properties.setProperty("serverSslCert", ca.toAbsolutePath().toString());
     }
-    properties.setProperty("useServerPrepStmts", "true"); // otherwise the driver builds SQL text
-    // The server must not read our files, send us elsewhere, or ask for the password as plain text.
+    // otherwise the driver inserts the parameters into the SQL text
+    properties.setProperty("useServerPrepStmts", "true");
+    // The server must not be able to read local files, redirect the connection, or request the
+    // password in plain text.
     properties.setProperty("allowLocalInfile", "false");
     properties.setProperty("permitRedirect", "false");
     properties.setProperty(

@@ -1,4 +1,4 @@
-/// PostgreSQL as a sink, and users in PostgreSQL, MySQL or MariaDB.
+/// Provides PostgreSQL as a sink, and PostgreSQL, MySQL or MariaDB as a user directory.
 @NullMarked
 package io.relais.plugins.sql;
 

@@ -18,11 +18,11 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/// Between bytes and packets: a PUBLISH of 256 bytes at QoS 1, in MQTT 5.0 with a content type and
-/// a user property, and its PUBACK. The view is what the message path uses, the record what
-/// everything else does.
+/// Measures the encoding and decoding of a 256-byte PUBLISH at QoS 1 and of its PUBACK. In MQTT
+/// 5.0, the PUBLISH has a content type and a user property. The message path decodes packets into
+/// views, and all other code decodes them into records.
 ///
-/// Owner: JMH's one thread.
+/// Owner: JMH's single thread.
 @State(Scope.Benchmark)
 public class CodecBenchmark {
   @Param({"MQTT_3_1_1", "MQTT_5"})

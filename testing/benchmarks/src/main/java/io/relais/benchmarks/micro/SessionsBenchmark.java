@@ -20,8 +20,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.infra.BenchmarkParams;
 
-/// What the store does for all persistent sessions that have the same filter. Ten times the
-/// sessions should take about ten times as long.
+/// Measures store operations on many persistent sessions that have the same filter. Ten times as
+/// many sessions should take about ten times as long.
 @State(Scope.Thread)
 public class SessionsBenchmark {
   private static final long NOW = 1_000_000;
@@ -88,7 +88,7 @@ public class SessionsBenchmark {
     return open();
   }
 
-  /// Their node dies, and they do not come back.
+  /// The node of all sessions dies, and the sessions expire because their clients do not reconnect.
   @Benchmark
   public void expiry() {
     state.apply(new Command.Disown("n1", 2, state.ownedBefore("n1", 2)), NOW);

@@ -8,18 +8,19 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.infra.Blackhole;
 
-/// Matching against few and many filters of four levels, and their coming and going. Each topic
-/// matches one filter; topics take turns, so that a large tree does not stay in the processor's
+/// Measures matching, adding and removing in trees with few and with many four-level filters. Each
+/// topic matches one filter. The topics rotate, so that a large tree does not stay in the CPU
 /// cache.
 ///
-/// Owner: JMH's one thread.
+/// Owner: JMH's single thread.
 @State(Scope.Benchmark)
 public class TopicTreeBenchmark {
-  /// Where the wildcards are.
+  /// The wildcards that the filters contain.
   public enum Filters {
-    /// nowhere
+    /// No filter has a wildcard.
     EXACT,
-    /// a fourth of the filters has none, the others `+` in the third level, in the last, or `#`
+    /// A quarter of the filters have no wildcard. The others have `+` in the first or the last
+    /// level, or end in `#`.
     WILDCARD
   }
 
@@ -43,7 +44,8 @@ public class TopicTreeBenchmark {
       tree.put(filter(n), n);
     }
     for (int i = 0; i < TOPICS; i++) {
-      // A prime that divides no number of subscriptions, so that they come from all over the tree.
+      // This prime divides none of the subscription counts, so the topics are spread over the whole
+      // tree.
       int n = (int) (i * 7919L % subscriptions);
       topics[i] = "site/%04d/%03d/temperature".formatted(n / BELOW, n % BELOW);
       coming[i] = "site/%04d/%03d/humidity".formatted(n / BELOW, n % BELOW);
@@ -70,7 +72,7 @@ public class TopicTreeBenchmark {
     tree.match(topics[next()], found::consume);
   }
 
-  /// A filter that was not there comes and goes: two changes.
+  /// Adds a new filter and removes it again, so one operation makes two changes.
   @Benchmark
   public void putAndRemove() {
     String filter = coming[next()];

@@ -1,4 +1,4 @@
-/// Single steps of the message path, measured with JMH by `testing/benchmarks/micro`.
+/// JMH benchmarks of individual steps of the message path. `testing/benchmarks/micro` runs them.
 @NullMarked
 package io.relais.benchmarks.micro;
 

@@ -23,7 +23,8 @@ public final class Heartbeats {
     this.leadership = new Leadership(node, members);
   }
 
-  /// Makes a heartbeat. Each node that reads it passes itself to the result.
+  /// Creates a heartbeat of this node. To deliver it, pass each receiving node to the returned
+  /// consumer.
   public Consumer<Heartbeats> next() {
     var record =
         new LogRecord(

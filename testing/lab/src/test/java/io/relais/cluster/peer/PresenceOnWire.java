@@ -10,7 +10,8 @@ import java.io.IOException;
 public final class PresenceOnWire {
   private PresenceOnWire() {}
 
-  /// What another node reads. Its [Presence#clockAheadMillis] comes from the real clock.
+  /// Returns a presence as another node would read it from the network. Its
+  /// [Presence#clockAheadMillis] comes from the real clock.
   public static Presence received(Presence sent) throws IOException {
     var bytes = new ByteArrayOutputStream(256);
     sent.write(new DataOutputStream(bytes));

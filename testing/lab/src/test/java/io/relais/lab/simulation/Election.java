@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A model of who leads a Raft log: a voter that is connected to a majority. It keeps its office
-/// for as long as that is so.
+/// A model of Raft leader election. The leader is a voter that is connected to a majority, and it
+/// remains the leader for as long as it stays connected.
 ///
 /// Owner: the simulation's thread.
 final class Election {
@@ -60,7 +60,7 @@ final class Election {
     return term;
   }
 
-  /// The node that can commit entries now.
+  /// Returns the node that can commit entries now, or null if there is none.
   @Nullable String leader() {
     return leader != null && hasMajority(leader) ? leader.name : null;
   }
@@ -88,12 +88,13 @@ final class Election {
         && cluster.links.connects(node.name, leading.name);
   }
 
-  /// A log that has just opened knows no leader.
+  /// Forgets a node's last contact with a leader, because a newly opened log knows no leader.
   void forget(String node) {
     contacts.remove(node);
   }
 
-  /// This may be a former leader.
+  /// Returns the leader that `node` has seen recently, which may be a former leader, or null if it
+  /// has seen none.
   @Nullable String leaderSeenBy(String node) {
     Contact last = contacts.get(node);
     return last != null && cluster.scheduler.millis() - last.millis < TIMEOUT_MILLIS

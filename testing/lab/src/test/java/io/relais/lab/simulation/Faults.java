@@ -8,7 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 
-/// Causes faults and changes of the cluster. Any of them can overlap.
+/// Injects faults and administrative changes into the simulated cluster. Any of them can overlap.
 ///
 /// Owner: the simulation's thread.
 final class Faults {
@@ -48,21 +48,23 @@ final class Faults {
   private final SimulatedCluster cluster;
   private final Scheduler scheduler;
   private final boolean isAlone;
-  private boolean isRemoving; // a node is being removed, or has been
+  private boolean isRemoving; // stays true after the removal has finished
 
-  /// @param isAlone whether a single fault must not bring a second one with it
+  /// @param isAlone whether each fault must occur alone, without triggering a second fault
   Faults(SimulatedCluster cluster, boolean isAlone) {
     this.isAlone = isAlone;
     this.cluster = cluster;
     this.scheduler = cluster.scheduler;
   }
 
+  /// Schedules a random set of faults.
+  ///
   /// @return the milliseconds after which all faults have ended
   long schedule() {
     long endMillis = 0;
     for (int left = scheduler.random.nextInt(1, 7); left > 0; left--) {
       int startMillis = scheduler.random.nextInt(8_000);
-      // After 10 s, the nodes give each other up.
+      // After 10 s, the nodes consider an unreachable peer dead.
       int durationMillis =
           scheduler.onceIn(3)
               ? scheduler.random.nextInt(9_000, 16_000)
@@ -87,13 +89,13 @@ final class Faults {
         durationMillis,
         () -> {
           end.run();
-          // Its effects, like a restart or a repair, last longer.
+          // The fault's effects, such as a restart or a repair, outlast the fault.
           scheduler.after(AFTERMATH_MILLIS, () -> cluster.activeFaults--);
         });
     return victims.getFirst().name;
   }
 
-  /// @return ends the fault
+  /// @return an action that ends the fault
   private Runnable inject(Fault fault, List<SimulatedNode> victims, int durationMillis) {
     SimulatedNode victim = victims.getFirst();
     List<String> hosts = new ArrayList<>(names(victims));
@@ -121,7 +123,8 @@ final class Faults {
           separate(
               cluster.log.type == SimulatedLog.Type.RAFT ? hosts : List.of(Links.SERVER), hosts);
       case CLOCK_JUMP ->
-          jump(cluster.nodes().getFirst().clock); // always the same, so most are right
+          // always the same node, so that most clocks stay correct
+          jump(cluster.nodes().getFirst().clock);
       case ADD_NODE ->
           operate(
               control -> control.add(cluster.newName(), cluster.newAddress(), scheduler.onceIn(2)));
@@ -161,7 +164,8 @@ final class Faults {
   }
 
   private Runnable move(SimulatedNode victim) {
-    // Nobody could tell a clone from the member, and moved nodes find each other through the lists.
+    // A move is not possible in these cases: a clone could not be told apart from the member, and
+    // moved nodes need current member lists to find each other.
     if (cluster.hasClone() || cluster.hasOutdatedLists) {
       return Faults::nothing;
     }
@@ -175,7 +179,8 @@ final class Faults {
     return Faults::nothing;
   }
 
-  /// In half of the cases, another node needs a copy of the data at that moment.
+  /// Damages the victim's data. In half of the cases, another node also loses its data, so that it
+  /// needs a copy at that moment.
   private Runnable damage(SimulatedNode victim, SimulatedNode other) {
     if (!canSpare(victim) || !victim.disk.hasGoodData()) {
       return Faults::nothing;
@@ -216,7 +221,7 @@ final class Faults {
     }
     isRemoving = true;
     operate(control -> control.remove(victim.name, Faults::nothing));
-    return () -> resume(victim.name); // if the removal has failed
+    return () -> resume(victim.name); // in case the removal has failed
   }
 
   private Runnable drain(String name) {
@@ -271,7 +276,8 @@ final class Faults {
     return () -> clock.jump(ahead.negated());
   }
 
-  /// An operator asks any node once. Another fault can prevent the change, or delay it.
+  /// Sends an operator's request to a random node, without retrying. Another fault can prevent or
+  /// delay the change.
   private Runnable operate(Operation operation) {
     SimulatedNode target = cluster.anyNode();
     if (target.isServing()) {

@@ -3,18 +3,20 @@ package io.relais.lab.simulation;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Which nodes reach each other, and how fast. Clients reach all nodes.
+/// The simulated network: which nodes can reach each other, and with what latency. Clients can
+/// always reach all nodes.
 ///
 /// Owner: the simulation's thread.
 final class Links {
-  /// The name of the server of an external log.
+  /// The host name of the external log's server.
   static final String SERVER = "server";
 
   record Direction(String from, String to) {}
 
   private final Scheduler scheduler;
   private final int latencyMillisMax;
-  private final List<Direction> cuts = new ArrayList<>(); // once for each fault
+  // a direction appears once for each fault that cuts it
+  private final List<Direction> cuts = new ArrayList<>();
 
   Links(Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -33,7 +35,7 @@ final class Links {
     return carries(first, second) && carries(second, first);
   }
 
-  /// @return mends them
+  /// @return an action that restores the links
   Runnable cut(List<Direction> directions) {
     cuts.addAll(directions);
     return () -> directions.forEach(cuts::remove);

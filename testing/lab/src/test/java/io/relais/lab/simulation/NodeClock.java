@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 
-/// The clock of one run of a node. Its monotonic time overflows within the first minute.
+/// The clock of one run of a node. Its [#nanos] value overflows within the first minute.
 ///
 /// Owner: the simulation's thread.
 final class NodeClock implements Clock {
@@ -21,7 +21,7 @@ final class NodeClock implements Clock {
     aheadMillis = scheduler.random.nextInt(-200, 200);
   }
 
-  /// Changes only the time of day.
+  /// Shifts the system clock, but not the monotonic clock.
   void jump(Duration ahead) {
     aheadMillis += ahead.toMillis();
   }

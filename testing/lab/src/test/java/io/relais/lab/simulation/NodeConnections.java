@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// The connections of a node. It passes the effects of the state on to them.
+/// The client connections of a simulated node. This class forwards the store's [Effects] to the
+/// connections.
 ///
 /// Owner: the simulation's thread.
 final class NodeConnections implements Effects {

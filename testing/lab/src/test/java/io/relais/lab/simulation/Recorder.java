@@ -6,7 +6,7 @@ import io.relais.lab.Event.Kind;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The history of one seed, with the lab's [Checker] as its judge.
+/// Records the history of one simulation run, and passes it to the lab's [Checker].
 ///
 /// Owner: the simulation's thread.
 final class Recorder {
@@ -28,7 +28,7 @@ final class Recorder {
     record(actor, Kind.NOTE, 0, text);
   }
 
-  /// In the format of the lab's `history.txt`.
+  /// Returns the events in the format of the lab's `history.txt`.
   List<String> lines() {
     return events.stream().map(Event::line).toList();
   }

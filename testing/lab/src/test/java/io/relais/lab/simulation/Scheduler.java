@@ -5,8 +5,8 @@ import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/// Virtual time, and the only source of chance. Tasks of the same millisecond run in the order in
-/// which they were added.
+/// The simulation's virtual clock and task queue, and its only source of randomness. Tasks that are
+/// due in the same millisecond run in the order in which they were added.
 ///
 /// Owner: the simulation's thread.
 final class Scheduler {
@@ -43,7 +43,8 @@ final class Scheduler {
       millis = next.millis;
       next.action.run();
     }
-    millis = Math.max(millis, end); // a task may have waited, and so run the scheduler itself
+    // a task that paused has run the scheduler itself, possibly past `end`
+    millis = Math.max(millis, end);
   }
 
   boolean onceIn(int times) {

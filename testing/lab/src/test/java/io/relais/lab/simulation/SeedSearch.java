@@ -2,13 +2,14 @@ package io.relais.lab.simulation;
 
 import java.util.List;
 
-/// Plays seeds in a JVM of its own, which can have a planted bug.
+/// Runs simulation seeds in a separate JVM, whose classes may contain a deliberate bug.
 final class SeedSearch {
   private SeedSearch() {}
 
   /// Prints a line for each seed.
   ///
-  /// @param arguments the first seed, their number, and the rules whose violation ends the search
+  /// @param arguments the first seed, the number of seeds, and the rules whose violation ends the
+  ///   search
   public static void main(String[] arguments) {
     long first = Long.parseLong(arguments[0]);
     List<String> rules = List.of(arguments).subList(2, arguments.length);
@@ -22,7 +23,8 @@ final class SeedSearch {
     }
   }
 
-  /// The hash covers all events, and with them the checksum of the log.
+  /// Returns a one-line summary of a run. Its hash covers all events, including the one with the
+  /// log's checksum.
   static String summary(long seed, Recorder history) {
     return seed + " " + history.lines().hashCode() + " " + history.checker.violations();
   }

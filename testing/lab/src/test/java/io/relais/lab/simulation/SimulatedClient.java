@@ -7,9 +7,11 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// What all clients have in common: a name in the history, and visits to random nodes.
+/// The parts that all simulated clients share: a name in the history, and methods to connect to
+/// random nodes.
 record SimulatedClient(SimulatedCluster cluster, String name) {
-  /// Longer than any history. Shorter than a clock jump, which must not end sessions.
+  /// The session expiry. It is longer than any simulation run, but shorter than a clock jump, which
+  /// must not make sessions expire.
   private static final int EXPIRY_SECONDS = 3_600;
 
   private static final int VISIT_MILLIS_MAX = 12_000;
@@ -38,7 +40,7 @@ record SimulatedClient(SimulatedCluster cluster, String name) {
     return connection;
   }
 
-  /// Connects with its persistent session.
+  /// Connects with this client's persistent session.
   SimulatedConnection resume(Consumer<SimulatedConnection> connected) {
     SimulatedConnection connection = dial(name);
     connection.connect(
@@ -51,7 +53,7 @@ record SimulatedClient(SimulatedCluster cluster, String name) {
     return connection;
   }
 
-  /// Begins the next visit whenever a connection has ended.
+  /// Opens a connection with `visit`, and opens another whenever the previous one has closed.
   void keepVisiting(Supplier<SimulatedConnection> visit) {
     visit
         .get()

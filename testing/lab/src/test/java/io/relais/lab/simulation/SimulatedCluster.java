@@ -16,8 +16,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The nodes of one history, with all that they share. It starts new members, and restarts nodes
-/// that have exited, as a supervisor does. An exit without a cause is a violation.
+/// The nodes of one simulation run, and the infrastructure that they share. Like a supervisor, it
+/// starts new members and restarts nodes that have exited. An exit without a valid cause is a
+/// violation.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedCluster {
@@ -26,7 +27,8 @@ final class SimulatedCluster {
 
   /// A second process with the name and the data of a member.
   ///
-  /// @param disturbances as [#disturbances] was at its start
+  /// @param disturbances the value of [#disturbances] when the clone started, or -1 if another
+  ///   fault was active
   private record Clone(SimulatedNode node, int disturbances) {}
 
   final Scheduler scheduler;
@@ -35,22 +37,22 @@ final class SimulatedCluster {
   final SimulatedDns dns = new SimulatedDns();
   final SimulatedLog log;
 
-  /// Counts the faults that have begun, and those that still last.
+  /// The number of faults that have begun. [#activeFaults] counts those that are still active.
   int disturbances;
 
   int activeFaults;
 
-  /// Whether a node that has joined lists only itself in its configuration, like a first node whose
-  /// file was never updated.
+  /// Whether each node that has joined lists only itself in its configuration, like a first node
+  /// whose configuration file was never updated.
   final boolean hasOutdatedLists;
 
   /// How far NTP has corrected the clocks of all machines.
   Duration clockCorrection = Duration.ZERO;
 
-  /// The node whose disk has entries that the cluster has lost; null: there is none.
+  /// The node whose disk has entries that the cluster has lost, or null if there is none.
   @Nullable String diverged;
 
-  private final List<SimulatedNode> nodes = new ArrayList<>(); // the last run of each
+  private final List<SimulatedNode> nodes = new ArrayList<>(); // the latest run of each node
   private @Nullable Clone clone;
   private Roster roster;
   private int names;
@@ -71,7 +73,7 @@ final class SimulatedCluster {
     int format = isNew ? newest : scheduler.random.nextInt(ClusterFormats.OWN.oldest(), newest);
     roster = new Roster(0, format, Roster.ofFounders(founders).seats());
     history.note("cluster", founders.size() + " nodes, " + log.type + ", format " + format);
-    // Only an earlier version can have created a cluster with an older format.
+    // Only an earlier release can have created a cluster with an older format.
     if (!isNew) {
       log.setFounders(founders.keySet());
     }
@@ -96,7 +98,7 @@ final class SimulatedCluster {
     return InetSocketAddress.createUnresolved("host" + ports + ".invalid", ports);
   }
 
-  /// The newest one that any node has seen.
+  /// Returns the newest roster that any node has seen.
   Roster roster() {
     return roster;
   }
@@ -130,7 +132,7 @@ final class SimulatedCluster {
     scheduler.after(TICK_MILLIS, this::tick);
   }
 
-  /// With those that are dead or removed.
+  /// Returns all nodes, including dead and removed ones.
   List<SimulatedNode> nodes() {
     return nodes;
   }
@@ -139,7 +141,7 @@ final class SimulatedCluster {
     return nodes.stream().filter(node -> roster.has(node.name)).toList();
   }
 
-  /// The last run of a node.
+  /// Returns the latest run of a node.
   SimulatedNode node(String name) {
     return nodes.stream().filter(node -> node.name.equals(name)).findAny().orElseThrow();
   }
@@ -157,9 +159,10 @@ final class SimulatedCluster {
     return hasClone() && requireNonNull(clone).node.address.equals(address) ? clone.node : null;
   }
 
-  /// Starts a dead node again, unless that has happened already or it was removed.
+  /// Restarts a dead node, unless it has already been restarted or was removed from the cluster.
   ///
-  /// @param address a node without data gets its address in the roster instead
+  /// @param address the address to listen on. A node without data uses its address from the roster
+  ///   instead
   void restart(SimulatedNode dead, InetSocketAddress address) {
     Roster.Seat seat = roster.seats().get(dead.name);
     if (nodes.contains(dead) && seat != null) {
@@ -211,7 +214,8 @@ final class SimulatedCluster {
     clone = new Clone(node, activeFaults == 1 ? disturbances : -1);
   }
 
-  /// If another fault has hidden the real node, its clone cannot be told from a move.
+  /// Checks that a clone does not take a member's place in the log. This is allowed only if another
+  /// fault has hidden the real node, because the clone then looks like a node that has moved.
   void onLogOpened(SimulatedNode node) {
     if (clone == null || clone.node != node) {
       return;

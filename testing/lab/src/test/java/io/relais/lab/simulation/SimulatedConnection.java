@@ -10,27 +10,27 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A model of a connection and its part of the broker. In place of a packet, a client sends the
-/// command that the broker makes of it. Each direction keeps its order, and each end learns late
-/// that the other one has closed.
+/// A model of a client connection and of the broker code that handles it. Instead of a packet, a
+/// client sends the command that the broker would create from that packet. Each direction preserves
+/// order, and each side learns only after a delay that the other side has closed.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedConnection {
-  private static final int WINDOW = 1_000; // never full
+  private static final int WINDOW = 1_000; // large enough that it never fills
 
   final SimulatedNode node;
   final String clientId;
   private final SimulatedCluster cluster;
   private final int latencyMillis;
 
-  // The end of the client.
+  // The state of the client side.
   private final List<Runnable> afterClose = new ArrayList<>();
   private Consumer<QueueEntry> receiver = _ -> {};
   private boolean isClosed;
 
-  // The end of the node.
+  // The state of the node side.
   private final Lane.Series series = new Lane.Series();
-  private long epoch; // 0: the claim has no answer yet
+  private long epoch; // 0 until the claim has a result
   private long nextSequence;
   private long sentBelow;
   private boolean isReleased;
@@ -48,7 +48,7 @@ final class SimulatedConnection {
 
   // ---- the client
 
-  /// @param expirySeconds 0: a clean session
+  /// @param expirySeconds the session expiry, or 0 for a clean session
   void connect(
       long expirySeconds, Command.@Nullable StoredWill will, Consumer<Outcome.Claimed> connack) {
     if (!node.isServing()) {
@@ -57,7 +57,7 @@ final class SimulatedConnection {
     }
     toNode(
         () -> {
-          // The direct links ask the old connection to end first.
+          // First close the client's old connection, as a real node does over the direct links.
           for (SimulatedNode other : cluster.nodes()) {
             if (other.isRunning() && cluster.links.connects(node.name, other.name)) {
               other.connections.release(clientId);
@@ -78,7 +78,7 @@ final class SimulatedConnection {
         });
   }
 
-  /// A refusal ends the connection.
+  /// Sends a command to the node. If the store refuses the command, the node closes the connection.
   void submit(Command command, Runnable acknowledged) {
     toNode(
         () ->
@@ -96,7 +96,7 @@ final class SimulatedConnection {
                     }));
   }
 
-  /// @param packetId for QoS 2; otherwise 0
+  /// @param packetId the packet ID for QoS 2, or 0 otherwise
   void publish(Message message, int packetId, Runnable acknowledged) {
     submit(new Command.Append(message, clientId, epoch, packetId, List.of()), acknowledged);
   }
@@ -105,7 +105,7 @@ final class SimulatedConnection {
     receiver = next;
   }
 
-  /// Runs a task now and at random times, until the client's end is closed.
+  /// Runs a task immediately, and repeats it at random intervals until the client side is closed.
   void repeat(int pauseMillisMax, Runnable task) {
     task.run();
     later(pauseMillisMax, () -> repeat(pauseMillisMax, task));
@@ -125,7 +125,7 @@ final class SimulatedConnection {
     afterClose.add(task);
   }
 
-  /// Without a DISCONNECT.
+  /// Closes the client side without sending DISCONNECT.
   void close() {
     if (!isClosed) {
       toNode(this::release);
@@ -165,7 +165,8 @@ final class SimulatedConnection {
     nextSequence = claimed.headSequence();
     sentBelow = claimed.sentBelow();
     if (isReleased) {
-      leave(Command.Parting.GOODBYE); // never accepted, so its will does not count
+      // the client was never accepted, so its will must not be published
+      leave(Command.Parting.GOODBYE);
     } else {
       toClient(() -> connack.accept(claimed));
       sendQueue();

@@ -13,22 +13,25 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Two administrators who apply declarations at the same moment, each based on the revision that
-/// their node has. A declaration creates a document and a user with its own name, and removes those
-/// of the previous one. So a node must always have exactly the parts of one declaration.
+/// Simulates two administrators who apply declarations at the same moment, each based on the
+/// revision that their node has. A declaration creates a document and a user that are named after
+/// it, and removes the document and user of the previous declaration. So a node must always have
+/// all parts of exactly one declaration.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedDeclarations {
   private static final String COLLECTION = "declared";
   private static final String VERSION = "version";
 
-  /// The document with the name of the current declaration.
+  /// The key of the document that contains the name of the current declaration.
   private static final String CURRENT = "current";
 
   private final SimulatedCluster cluster;
   private final SimulatedFeature feature;
-  private final Map<String, Integer> revisions = new HashMap<>(); // that each one would create
-  private final Map<Integer, String> winners = new HashMap<>(); // by revision
+  // for each declaration, the revision that it would create
+  private final Map<String, Integer> revisions = new HashMap<>();
+  // for each revision, the declaration that created it
+  private final Map<Integer, String> winners = new HashMap<>();
   private final Set<String> rejected = new HashSet<>();
   private long appliedMillis = -1; // when the newest acknowledged declaration was submitted
 
@@ -50,7 +53,8 @@ final class SimulatedDeclarations {
     feature.onAnyNode(this::declare);
   }
 
-  /// Whether a declaration has succeeded since then, or the cluster format does not allow any.
+  /// Whether a declaration that was submitted at or after `millis` has succeeded, or the cluster
+  /// format does not support declarations.
   boolean isDoneSince(long millis) {
     return cluster.roster().format() < ClusterFormats.FOURTH || appliedMillis >= millis;
   }
@@ -73,7 +77,8 @@ final class SimulatedDeclarations {
       changes.add(new Command.DropDocument(COLLECTION, previous));
       changes.add(new Command.DropUser(previous));
     }
-    Collections.shuffle(changes, cluster.scheduler.random); // the condition need not come first
+    // the conditional command need not come first
+    Collections.shuffle(changes, cluster.scheduler.random);
     long startMillis = cluster.scheduler.millis();
     node.lane()
         .submit(
@@ -94,16 +99,17 @@ final class SimulatedDeclarations {
       rejected.add(name);
       checkNotRejected(winners.getOrDefault(revision, ""));
     }
-    // Unless the store has refused it, this declaration or a rival has created the revision.
+    // Unless the store refused the command, this declaration or a competing one has created the
+    // revision.
     int stored = checkState(node);
     if (stored < revision && !(outcome instanceof Outcome.Refused)) {
       feature.reportWrong("%s for %s, which has revision %d".formatted(outcome, subject, stored));
     }
   }
 
-  /// Checks that a node has one whole declaration, or nothing.
+  /// Checks that a node has either one complete declaration or none.
   ///
-  /// @return the node's revision; 0: nothing is declared
+  /// @return the node's revision, or 0 if nothing is declared
   private int checkState(SimulatedNode node) {
     Store store = node.applier.store();
     Map<String, String> documents = new TreeMap<>(store.documents().all(COLLECTION));
@@ -124,7 +130,8 @@ final class SimulatedDeclarations {
     return Integer.parseInt(documents.getOrDefault(VERSION, "0"));
   }
 
-  /// A declaration has won if it is acknowledged, or if any node has it.
+  /// Records that a declaration has created a revision, which is known once the declaration is
+  /// acknowledged or any node has it.
   private void onWon(String name, int revision) {
     String winner = winners.computeIfAbsent(revision, _ -> name);
     if (!winner.equals(name)) {

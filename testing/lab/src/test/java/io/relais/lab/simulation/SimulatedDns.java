@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The name server of all nodes. During an outage, its lookups fail, or hang until it ends.
+/// The name server of all nodes. During an outage, lookups either fail or hang until the outage
+/// ends.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedDns implements HostResolver.Dns {
@@ -20,7 +21,8 @@ final class SimulatedDns implements HostResolver.Dns {
   @Override
   public CompletableFuture<InetAddress> lookUp(String host) {
     if (outages == 0) {
-      return CompletableFuture.completedFuture(ADDRESS); // the ports tell the nodes apart
+      // all nodes share this address, and differ only by port
+      return CompletableFuture.completedFuture(ADDRESS);
     }
     if (!hangs) {
       return CompletableFuture.failedFuture(new UnknownHostException(host));
@@ -29,7 +31,7 @@ final class SimulatedDns implements HostResolver.Dns {
     return hanging.getLast();
   }
 
-  /// @return ends the outage
+  /// @return an action that ends the outage
   Runnable fail(boolean byHanging) {
     outages++;
     hangs = byHanging;

@@ -5,10 +5,11 @@ import io.relais.storage.StreamBlock;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// What the features have in common: a name in the history, and tasks on random nodes. Unlike a
-/// [SimulatedClient], a feature runs inside a node and uses its store without a session.
+/// The parts that all simulated features share: a name in the history, and methods to run tasks on
+/// random nodes. Unlike a [SimulatedClient], a feature runs inside a node and uses the node's store
+/// without a session.
 record SimulatedFeature(SimulatedCluster cluster, String name) {
-  /// Does nothing if the chosen node does not serve.
+  /// Runs a task on a random node, or does nothing if that node is not serving.
   void onAnyNode(Consumer<SimulatedNode> task) {
     SimulatedNode node = cluster.anyNode();
     if (node.isServing()) {
@@ -16,14 +17,14 @@ record SimulatedFeature(SimulatedCluster cluster, String name) {
     }
   }
 
-  /// Runs a task now and at random times, until the history ends.
+  /// Runs a task immediately, and repeats it at random intervals until the simulation ends.
   void repeat(int pauseMillisMax, Runnable task) {
     task.run();
     cluster.scheduler.after(
         cluster.scheduler.random.nextInt(pauseMillisMax), () -> repeat(pauseMillisMax, task));
   }
 
-  /// Reads a page of a stream. The first entry can lie before `from`, or after it if the store has
+  /// Reads a page of a stream. The first entry can be before `from`, or after it if the store has
   /// deleted entries.
   void readStream(
       SimulatedNode node,
@@ -36,7 +37,8 @@ record SimulatedFeature(SimulatedCluster cluster, String name) {
     node.lane().readStream(stream, from, bytesMax, asTask(node, decode));
   }
 
-  /// A lane only logs an exception of its callback. In a separate task, it ends the history.
+  /// Wraps a callback so that it runs as a separate task, where an exception ends the simulation. A
+  /// lane would only log an exception from its callback.
   static <T> Consumer<T> asTask(SimulatedNode node, Consumer<T> callback) {
     return result -> node.after(0, () -> callback.accept(result));
   }
@@ -47,7 +49,7 @@ record SimulatedFeature(SimulatedCluster cluster, String name) {
 
   /// Records a violation.
   ///
-  /// @param description completes the sentence "NAME got ..."
+  /// @param description the text that completes the sentence "NAME got ..."
   void reportWrong(String description) {
     cluster.history.record(name, Kind.GARBLED, 0, description);
   }

@@ -25,10 +25,10 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
-/// A model of the shared log that does all that [ReplicatedLog] allows: an entry can get lost, come
-/// late, or come twice. What is in the log stays there, and each node reads it at its own pace.
-/// With Raft, the log has voters, and a node that lacks entries which the leader has deleted must
-/// copy a checkpoint.
+/// A model of the shared log that exhibits every behavior that [ReplicatedLog] allows: a proposed
+/// entry can be lost, delayed or duplicated. An entry that is in the log stays there, and each node
+/// reads the log at its own pace. With Raft, the log has voters, and a node must copy a checkpoint
+/// if it lacks entries that the leader has deleted.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedLog {
@@ -42,7 +42,7 @@ final class SimulatedLog {
   private static final int CATCH_UP_GAP = 20;
   private static final int LATE_MILLIS_MAX = 15_000;
 
-  /// @param entry null: it is only a heartbeat
+  /// @param entry the log entry, or null if the record is only a heartbeat
   private record Stored(long term, byte @Nullable [] entry, Consumer<Heartbeats> heartbeat) {}
 
   final Type type;
@@ -55,7 +55,8 @@ final class SimulatedLog {
   private final CRC32 checksum = new CRC32();
   private final Set<String> voters = new TreeSet<>();
   private final Set<String> nonVoters = new TreeSet<>();
-  private final Set<String> learners = new TreeSet<>(); // they copy the log before they join
+  // nodes that are copying the log before they join
+  private final Set<String> learners = new TreeSet<>();
   private boolean isSealed;
 
   SimulatedLog(SimulatedCluster cluster) {
@@ -66,7 +67,7 @@ final class SimulatedLog {
     entriesPerMishap = scheduler.anyOf(List.of(20, 100, 1_000));
   }
 
-  /// Null if the nodes keep the log themselves.
+  /// Returns the server of the external log, or null if the nodes store the log themselves.
   @Nullable LogServer server() {
     return type == Type.RAFT ? null : new NamedServer();
   }
@@ -89,7 +90,7 @@ final class SimulatedLog {
     return members;
   }
 
-  /// Whether this process has its log open, and a leader would send it entries.
+  /// Whether this run of the node has its log open, and a leader would send it entries.
   boolean isSentTo(SimulatedNode node) {
     Reader reader = readers.get(node.name);
     return reader != null
@@ -99,14 +100,16 @@ final class SimulatedLog {
             || learners.contains(node.name));
   }
 
-  /// Lets each node make a checkpoint, and delete the entries before its previous one.
+  /// Makes each node create a checkpoint, and delete the log entries before its previous
+  /// checkpoint.
   void shorten() {
     for (Reader reader : readers.values()) {
       reader.node.after(0, reader::requestCheckpoint);
     }
   }
 
-  /// All nodes were restored from snapshots, none of which has a later entry.
+  /// Deletes all records after `index`. This simulates restoring all nodes from snapshots, none of
+  /// which has a later entry.
   void dropAfter(long index) {
     records.subList((int) index + 1, records.size()).clear();
   }
@@ -131,19 +134,21 @@ final class SimulatedLog {
     readers.values().forEach(Reader::readSoon);
   }
 
-  /// Takes no more entries, so that all nodes come to the same one.
+  /// Stops accepting entries, so that all nodes reach the same last entry.
   void seal() {
     isSealed = true;
     cluster.history.note("log", records.size() + " records, checksum " + checksum.getValue());
   }
 
-  /// Who takes entries and hands them out now.
+  /// Returns the host that currently accepts and distributes entries: the Raft leader or the
+  /// external server. The result is null if Raft has no leader.
   private @Nullable String keeper() {
     return type == Type.RAFT ? election.leader() : Links.SERVER;
   }
 
   private void append(String from, String to, Stored record) {
-    // Only Raft knows the members.
+    // Only a Raft log knows the members, so only Raft rejects entries from nodes that are not
+    // members.
     if (isSealed
         || !to.equals(keeper())
         || !cluster.links.carries(from, to)
@@ -160,7 +165,8 @@ final class SimulatedLog {
     readers.values().forEach(Reader::readSoon);
   }
 
-  /// Only tells a node the type of its log. The [Reader] takes the place of its connections.
+  /// A stub server that only tells a node the type of its log. The [Reader] replaces its
+  /// connections.
   private record NamedServer() implements LogServer {
     @Override
     public String type() {
@@ -247,7 +253,8 @@ final class SimulatedLog {
       readSoon();
     }
 
-    /// A real log blocks its own thread while the node applies nothing, as late in a start.
+    /// Whether the node can take another entry. A real log blocks its own thread while the node
+    /// applies no entries, as happens late during startup.
     private boolean hasRoom() {
       unapplied.removeIf(index -> index <= node.disk.appliedIndex() || node.disk.isWitness());
       return unapplied.size() < UNAPPLIED_MAX;

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One run of a node, from its start to its exit or kill. Its start, its applier, its health checks
-/// and its loop are tasks of the [Scheduler].
+/// One run of a node, from its start until it exits or is killed. Its startup, its applier, its
+/// health checks and its loop run as tasks of the [Scheduler].
 ///
 /// Owner: the simulation's thread.
 final class SimulatedNode implements SteppedStore.Surroundings {
@@ -82,7 +82,8 @@ final class SimulatedNode implements SteppedStore.Surroundings {
     after(SCRUB_MILLIS, this::scrub);
   }
 
-  /// A task of this node. It waits during a pause, and never runs after a kill.
+  /// Schedules a task of this node. The task is postponed while the node is paused, and never runs
+  /// after the node is killed.
   void after(long delayMillis, Runnable task) {
     scheduler.after(
         delayMillis,
@@ -118,7 +119,7 @@ final class SimulatedNode implements SteppedStore.Surroundings {
     }
   }
 
-  /// Replaces the step that was planned.
+  /// Schedules the next step, and cancels the step that was scheduled before.
   private void stepAfter(long delayMillis) {
     long planned = ++steps;
     after(
@@ -130,7 +131,7 @@ final class SimulatedNode implements SteppedStore.Surroundings {
         });
   }
 
-  /// What the caller submits is flushed after its task.
+  /// Returns the node's lane. Commands that the caller submits are flushed after the caller's task.
   Lane lane() {
     if (lane == null) {
       lane = applier.store().lane(task -> after(0, task));
@@ -153,7 +154,7 @@ final class SimulatedNode implements SteppedStore.Surroundings {
     return stage == Stage.DEAD;
   }
 
-  /// Whether it accepts a client.
+  /// Whether the node would accept a client.
   boolean isServing() {
     return isRunning()
         && applier.hasJoined()
@@ -161,7 +162,7 @@ final class SimulatedNode implements SteppedStore.Surroundings {
         && applier.store().silentMillis() < Store.SILENCE_MILLIS_MAX;
   }
 
-  /// Whether its readiness probe succeeds, and it accepts messages.
+  /// Whether the node's readiness probe succeeds, and the node accepts messages.
   boolean isReady() {
     return isServing() && applier.store().takesClients() && !applier.store().isDiskFull();
   }
@@ -185,7 +186,7 @@ final class SimulatedNode implements SteppedStore.Surroundings {
     connections.all().forEach(SimulatedConnection::close);
   }
 
-  // ---- the surroundings of its store
+  // ---- SteppedStore.Surroundings
 
   @Override
   public PeerChecks connect(Peers.Duties duties) {

@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Future;
 
-/// The connections of a node to the others, as direct calls. The real [PeerChecks] decide what to
-/// ask, and the real [HostResolver] where to.
+/// A node's connections to the other nodes, modeled as direct method calls. The real [PeerChecks]
+/// decide which requests to send, and the real [HostResolver] resolves their addresses.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedPeers implements PeerView, PeerChecks.Network {
@@ -56,7 +56,8 @@ final class SimulatedPeers implements PeerView, PeerChecks.Network {
     return checks.addresses().keySet().stream().filter(name -> !name.equals(node.name)).toList();
   }
 
-  /// Whether this very process answered the last check, and both ends take part in the log.
+  /// Whether this exact run of the other node responded to the last check, and neither node has
+  /// paused its part in the log.
   boolean carriesLogTo(SimulatedNode other) {
     return !isLogPaused
         && (other == node
@@ -79,7 +80,7 @@ final class SimulatedPeers implements PeerView, PeerChecks.Network {
     return other;
   }
 
-  /// As a real node does, the member turns away nodes that it does not know.
+  /// Connects to a member. Like a real node, the member rejects nodes that it does not know.
   SimulatedNode connect(String member) throws IOException {
     SimulatedNode other = connect(checks.address(member));
     if (!other.name.equals(member) || !other.peers().checks.isMember(node.name)) {
@@ -93,7 +94,7 @@ final class SimulatedPeers implements PeerView, PeerChecks.Network {
     SimulatedNode other = connect(address);
     reached.put(other.name, other);
     Presence reported = other.peers().duties.presence();
-    if (cluster.scheduler.onceIn(20)) { // not always, because that is slow
+    if (cluster.scheduler.onceIn(20)) { // only sometimes, because encoding is slow
       reported = PresenceOnWire.received(reported);
     }
     return new Presence(
@@ -139,7 +140,8 @@ final class SimulatedPeers implements PeerView, PeerChecks.Network {
         });
   }
 
-  /// Sorted, because the order of an immutable map differs between JVMs.
+  /// Returns the presences sorted by node, because the iteration order of an immutable map differs
+  /// between JVMs.
   @Override
   public Map<String, Presence> present() {
     return new TreeMap<>(checks.present());

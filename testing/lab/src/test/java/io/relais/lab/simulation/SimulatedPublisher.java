@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Publishes numbered messages with QoS 1 and 2. After a reconnect, it repeats what was not
-/// acknowledged. It uses each packet ID again as soon as it may.
+/// Publishes numbered messages at QoS 1 and 2. After a reconnect, it resends the unacknowledged
+/// messages. It reuses each packet ID as early as MQTT allows.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedPublisher {

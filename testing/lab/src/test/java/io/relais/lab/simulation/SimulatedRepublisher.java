@@ -13,16 +13,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// Republishes the source stream on each node that believes it leads, so at times on two. The copy
-/// of an entry has that entry's offset as its number. If each entry is republished exactly once,
-/// copy number N is therefore at offset N of the stream of copies.
+/// Republishes the source stream on each node that believes it is the leader, so sometimes on two
+/// nodes at once. The copy of an entry carries that entry's offset as its message number. If each
+/// entry is republished exactly once, copy number N is therefore at offset N of the stream of
+/// copies.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedRepublisher {
   static final String KEY = "$republish";
   static final String TOPIC = "copies";
 
-  /// The cluster format that brought [Command.Republish].
+  /// The cluster format that introduced [Command.Republish].
   private static final int FORMAT = 3;
 
   private static final int PAGE_BYTES = 1_000;
@@ -30,8 +31,8 @@ final class SimulatedRepublisher {
 
   private final SimulatedCluster cluster;
   private final SimulatedFeature feature;
-  private final Set<SimulatedNode> busy = new HashSet<>(); // they wait for their store
-  private final BitSet acknowledged = new BitSet(); // offsets
+  private final Set<SimulatedNode> busy = new HashSet<>(); // nodes that are waiting for their store
+  private final BitSet acknowledged = new BitSet(); // offsets in the source stream
 
   SimulatedRepublisher(SimulatedCluster cluster) {
     this.cluster = cluster;
@@ -50,7 +51,8 @@ final class SimulatedRepublisher {
     return acknowledged.get(0, acknowledged.length());
   }
 
-  /// Whether it has passed an offset, or the cluster format does not allow republishing.
+  /// Whether the republisher has reached `offset`, or the cluster format does not support
+  /// republishing.
   boolean isDoneBelow(int offset) {
     return cluster.roster().format() < FORMAT || acknowledged.length() >= offset;
   }
@@ -68,7 +70,8 @@ final class SimulatedRepublisher {
         from,
         PAGE_BYTES,
         page -> {
-          // If the page starts late, another node has moved on, and the store has deleted entries.
+          // If the page starts after `from`, another node has advanced, and the store has deleted
+          // entries.
           if (page.isEmpty() || page.getFirst().offset() > from) {
             busy.remove(node);
           } else {
@@ -119,7 +122,8 @@ final class SimulatedRepublisher {
     }
   }
 
-  /// The copies and the offset change in one command, so they must agree at any time.
+  /// Checks that the number of copies matches the republisher's offset. One command changes both,
+  /// so they must agree at all times.
   void checkPosition(SimulatedNode node, StreamState source, StreamState copies) {
     StreamState.Position position = position(source);
     if (position.offset() != copies.next() || position.written() != copies.next()) {

@@ -4,7 +4,8 @@ import io.relais.lab.Event.Kind;
 import io.relais.storage.Message;
 import org.jspecify.annotations.Nullable;
 
-/// Takes over its own session again and again. Each time, it then tries to use the old connection.
+/// A client that repeatedly takes over its own session, and each time tries to use the old
+/// connection.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedRival {
@@ -19,7 +20,7 @@ final class SimulatedRival {
 
   void visit() {
     if (newest != null && newest != owner) {
-      newest.close(); // it has got no CONNACK
+      newest.close(); // this connection never got a CONNACK
     }
     newest = client.resume(this::onConnected);
     Scheduler scheduler = client.cluster().scheduler;

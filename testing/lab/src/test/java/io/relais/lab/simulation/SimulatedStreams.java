@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /// Maintains and checks two streams: [#SOURCE] has the messages of all clients, and [#COPIES] has
-/// the output of the [SimulatedRepublisher]. For the lab's checker, the source stream is one more
+/// the output of the [SimulatedRepublisher]. The lab's checker treats the source stream as one more
 /// subscriber.
 ///
 /// Owner: the simulation's thread.
@@ -66,19 +66,20 @@ final class SimulatedStreams {
     feature.repeat(4_000, this::checkOnAnyNode);
   }
 
-  /// Whether a check has covered all messages that were acknowledged before this time.
+  /// Whether a check has covered all messages that were acknowledged before `millis`.
   boolean isCheckedUpTo(long millis) {
     return checkedMillis >= millis;
   }
 
-  /// Does what the `StreamKeeper` of a node does.
+  /// Maintains the streams, as the `StreamKeeper` of a real node does.
   private void maintain(SimulatedNode node) {
     StreamState stream = node.applier.store().streams().get(SOURCE);
     if (stream == null || !stream.wanted().containsKey(node.name)) {
       want(node);
     } else if (node.applier.store().leads()) {
       forgetRemovedNodes(node, stream.wanted().keySet());
-      if (cluster.scheduler.onceIn(8)) { // without limits, it may delete only passed entries
+      // with no limits, trimming may delete only entries that all followers have read
+      if (cluster.scheduler.onceIn(8)) {
         node.lane().submitLater(new Command.TrimStreams(Long.MAX_VALUE, 0), _ -> {});
       }
     }
@@ -102,8 +103,8 @@ final class SimulatedStreams {
             });
   }
 
-  /// Waits until a member wants the streams, because a stream ends with the last node that wants
-  /// it.
+  /// Withdraws the stream requests of removed nodes, but only once a current member wants the
+  /// streams, because a stream is deleted when no node wants it.
   private void forgetRemovedNodes(SimulatedNode leader, Set<String> wanting) {
     Roster roster = cluster.roster();
     if (wanting.stream().anyMatch(roster::has)) {
@@ -115,7 +116,8 @@ final class SimulatedStreams {
     }
   }
 
-  /// Adds a message like a QoS 0 publisher or like an import, which older formats refuse.
+  /// Adds a message to the source stream, either as a QoS 0 publisher does or as an import does.
+  /// Older cluster formats refuse the import.
   private void record(SimulatedNode node) {
     StreamState stream = node.applier.store().streams().get(SOURCE);
     int number = ++records;
@@ -140,7 +142,8 @@ final class SimulatedStreams {
     }
   }
 
-  /// Lets a node catch up. Its streams must then have everything that is acknowledged now.
+  /// Makes a random node catch up, and then checks that its streams contain every message that was
+  /// acknowledged before this call.
   void checkOnAnyNode() {
     feature.onAnyNode(
         node -> {

@@ -9,13 +9,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// A persistent session that receives all messages and wills, alone or in a shared group.
+/// A subscriber with a persistent session that receives all messages and wills, alone or in a
+/// shared group.
 ///
 /// Owner: the simulation's thread.
 final class SimulatedSubscriber {
   private final SimulatedClient client;
   private final SubscriptionFilter filter;
-  private final Set<Long> unreleased = new HashSet<>(); // sequences, from which packet IDs follow
+  // queue sequence numbers, which determine the packet IDs
+  private final Set<Long> unreleased = new HashSet<>();
   private boolean isSubscribed;
 
   SimulatedSubscriber(SimulatedClient client, SubscriptionFilter filter) {
@@ -47,7 +49,8 @@ final class SimulatedSubscriber {
     }
   }
 
-  /// Each member asks for all entries of the group, so the state must choose.
+  /// Requests all entries of the group for this member. Every member does this, so the store must
+  /// choose between them.
   private void dispatch(SimulatedNode node) {
     node.lane()
         .readShared(

@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/// Plays the history of a seed: load, faults, recovery, and a comparison of the replicas. See
+/// Runs the simulation for one seed: load, faults, recovery, and a comparison of the replicas. See
 /// docs/internals/simulation.md.
 ///
-/// Owner: the thread that calls [#play]. Nothing runs on another one.
+/// Owner: the thread that calls [#play]. Nothing runs on any other thread.
 final class Simulation {
   private static final String NAME = "simulation";
   private static final int POLL_MILLIS = 500;
@@ -83,11 +83,12 @@ final class Simulation {
     history.record(NAME, Kind.DEADLINE, 1, "");
     workload.checkAtEnd();
     if (cluster.scheduler.onceIn(4)) {
-      cluster.scheduler.runFor(2 * Command.GRACE_MILLIS); // a will may still come twice
+      cluster.scheduler.runFor(2 * Command.GRACE_MILLIS); // a duplicate will may still arrive
     }
   }
 
-  /// While the fault lasts, the healthy nodes must be ready, and must name the sick one.
+  /// Injects a single fault. While it lasts, the healthy nodes must be ready, and must report the
+  /// unhealthy node.
   private void makeOneNodeSick() {
     List<Fault> faults = new ArrayList<>(List.of(Fault.DAMAGE, Fault.CLONE, Fault.DNS_OUTAGE));
     if (cluster.log.type == SimulatedLog.Type.RAFT) {
@@ -96,7 +97,8 @@ final class Simulation {
     Fault fault = cluster.scheduler.anyOf(faults);
     String sick = new Faults(cluster, true).begin(fault, SICK_MILLIS + POLL_MILLIS);
     cluster.scheduler.runFor(SICK_MILLIS);
-    // The log may lose an entry at any time, and its node is then not ready for a moment.
+    // The log may lose an entry at any time, and the node that proposed it is then briefly not
+    // ready.
     expect(
         "the healthy nodes are ready during " + fault,
         () -> 2 * readyOthers(sick).size() >= cluster.members().size() - 1);
@@ -119,8 +121,8 @@ final class Simulation {
         .anyMatch(problem -> problem.node().equals(sick));
   }
 
-  /// The node with the newest snapshot starts last. It must stop with its data intact, and the
-  /// others must stay ready.
+  /// Restores the nodes from snapshots of different ages, and starts the node with the newest
+  /// snapshot last. That node must stop with its data intact, and the other nodes must stay ready.
   private void restoreSnapshotsOfDifferentTimes() {
     List<SimulatedNode> older = new ArrayList<>(cluster.members());
     SimulatedNode newest = older.remove(cluster.scheduler.random.nextInt(older.size()));
@@ -158,7 +160,7 @@ final class Simulation {
     requireAllReady();
   }
 
-  /// The log time must follow the time that really passes, also while all nodes are down.
+  /// Checks that the log time follows the real elapsed time, even while all nodes are down.
   private void replaceDiskAfterClocksWereCorrected() {
     SimulatedNode victim = cluster.anyNode();
     SimulatedDisk replacement =

@@ -39,7 +39,7 @@ class SimulationTest {
     }
   }
 
-  /// Another JVM has other identity hashes, and another order in `Set.of`.
+  /// Another JVM has different identity hash codes, and a different iteration order in `Set.of`.
   @Test
   void a_seed_gives_the_same_history_in_another_jvm() {
     List<String> here =
@@ -50,7 +50,8 @@ class SimulationTest {
     assertThat(search(CLASS_PATH, "0", "20")).isEqualTo(here);
   }
 
-  /// A missing sync lies below the log. `FaultLabTest` plants that.
+  /// `NO_SYNC` is excluded because syncing happens inside the real log, which the simulation
+  /// replaces. `FaultLabTest` covers that bug.
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NO_SYNC")
   void a_planted_bug_is_noticed_and_its_seed_fails_again(Weakening bug, @TempDir Path home)

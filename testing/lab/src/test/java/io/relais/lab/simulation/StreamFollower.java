@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Follows one stream from node to node, and moves its offset so that the store deletes entries. It
-/// checks that offsets have no gaps, that an offset always has the same message, and that
+/// Reads one stream from changing nodes, and advances its offset so that the store deletes entries.
+/// It checks that the offsets have no gaps, that an offset always has the same message, and that
 /// acknowledged messages are in the stream.
 ///
 /// Owner: the simulation's thread.
@@ -26,7 +26,7 @@ final class StreamFollower {
   private final List<Numbered> byOffset = new ArrayList<>();
   private final Map<String, BitSet> numbersByTopic = new TreeMap<>();
 
-  /// @param onNewEntry gets each entry once, in the order of the offsets
+  /// @param onNewEntry receives each entry once, in offset order
   StreamFollower(SimulatedFeature feature, Consumer<StreamBlock.Entry> onNewEntry) {
     this.feature = feature;
     this.onNewEntry = onNewEntry;
@@ -42,8 +42,9 @@ final class StreamFollower {
 
   /// Reads to the end of the stream.
   ///
-  /// @param stream as the node has it after catching up
-  /// @param due by topic, the numbers that were acknowledged before the node began to catch up
+  /// @param stream the stream's state on the node after the node has caught up
+  /// @param due for each topic, the message numbers that were acknowledged before the node began to
+  ///   catch up
   void follow(SimulatedNode node, StreamState stream, Map<String, BitSet> due, Runnable done) {
     // The slowest follower can be behind this one, so some entries are read and compared again.
     long from = stream.passed();

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// The clients of a history. They have the roles of those in the lab. Two of three histories also
-/// have features: streams, a republisher and declarations.
+/// The clients of one simulation run, which have the same roles as the lab's clients. Two runs in
+/// three also use features: streams, a republisher and declarations.
 ///
 /// Owner: the simulation's thread.
 final class Workload {
@@ -24,7 +24,8 @@ final class Workload {
   private final SimulatedRepublisher republisher;
   private final SimulatedStreams streams;
   private final SimulatedDeclarations declarations;
-  private final boolean hasFeatures; // not in all histories, because they take about 40% longer
+  // not in every run, because features add about 40% to its duration
+  private final boolean hasFeatures;
   private int wills;
   private int devices;
 
@@ -79,8 +80,8 @@ final class Workload {
     }
   }
 
-  /// Checks that the features work after the faults, and that the streams are complete. It lets
-  /// time pass, and needs a log that still takes entries.
+  /// Checks that the features work after the faults, and that the streams are complete. This
+  /// advances the virtual time, and needs a log that still accepts entries.
   void checkAtEnd() {
     if (!hasFeatures) {
       return;
@@ -117,7 +118,7 @@ final class Workload {
     return connection;
   }
 
-  /// Reads as a node without leases does: it catches up first.
+  /// Reads a retained message as a node without leases does, by catching up with the log first.
   private void read(SimulatedClient client, SimulatedConnection connection, String topic) {
     client.record(Kind.READING, 0, topic);
     Consumer<List<Message>> onResponse =
@@ -141,7 +142,8 @@ final class Workload {
         });
   }
 
-  /// Connects with a new client ID and a will. It never sends DISCONNECT, and never comes back.
+  /// Connects with a new client ID and a will. The client never sends DISCONNECT and never
+  /// reconnects.
   private SimulatedConnection liveAndDie(SimulatedClient client) {
     int number = ++wills;
     SimulatedConnection connection = client.dial("mortal-" + number);
@@ -155,8 +157,9 @@ final class Workload {
     return connection;
   }
 
-  /// Does what depends on the cluster format: it outdates a retained will, and sends commands of
-  /// later formats. The replicas must agree, and nothing may enter the log too early.
+  /// Performs operations that depend on the cluster format: it supersedes a retained will with a
+  /// newer message, and sends commands from later formats. The replicas must agree, and no command
+  /// may enter the log before the cluster format allows it.
   private SimulatedConnection useNewerFormats(SimulatedClient client) {
     SimulatedConnection connection = client.dial("device-" + ++devices);
     var will = new Command.StoredWill(Message.of("online", new byte[] {0}, 1, true), 0, -1);

@@ -1,4 +1,4 @@
-/// The cluster on one thread in virtual time, see docs/internals/simulation.md.
+/// Simulates a cluster on one thread in virtual time. See docs/internals/simulation.md.
 @NullMarked
 package io.relais.lab.simulation;
 

@@ -30,7 +30,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// A policy that allows, denies, or answers later.
+/// Tests access policies that allow a request, deny it, or decide asynchronously.
 class AccessPolicyTest {
   private static final PrefixPolicy POLICY = new PrefixPolicy();
 
@@ -40,7 +40,8 @@ class AccessPolicyTest {
 
   private final Clients clients = relais.clients();
 
-  /// A topic with a first level for which [PrefixPolicy] has an answer.
+  /// Returns a new topic whose first level is `prefix`, which determines the verdict of
+  /// [PrefixPolicy].
   private String topic(String prefix) {
     return prefix + "/" + clients.topic();
   }
@@ -162,7 +163,7 @@ class AccessPolicyTest {
     publisher.expectSilence();
   }
 
-  /// The topic without its first level.
+  /// Returns the topic without its first level.
   private static String below(String topic) {
     return topic.substring(topic.indexOf('/') + 1);
   }
@@ -275,7 +276,7 @@ class AccessPolicyTest {
     long before = relais.count(Counter.SESSIONS_TAKEN_OVER);
     MqttSocket second = clients.open(MQTT_5);
     second.sendConnect(id, options -> options);
-    second.expectNothingFor(Duration.ofMillis(300)); // it waits for the old connection
+    second.expectNothingFor(Duration.ofMillis(300)); // the new connection waits for the old one
 
     POLICY.answer(late, Verdict.ALLOW);
 
@@ -361,7 +362,8 @@ class AccessPolicyTest {
     awaitQuestion(late);
     publisher.cut();
 
-    // The broker may stop reading while it waits for the verdict, and so see the end only now.
+    // The broker may stop reading while it waits for the verdict, and so notice the closed
+    // connection only now.
     POLICY.answer(late, Verdict.DENY);
 
     assertThat(text(subscriber.receive())).isEqualTo("gone");

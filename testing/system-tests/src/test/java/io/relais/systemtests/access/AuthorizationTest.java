@@ -20,7 +20,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// What the rules of a configuration allow clients.
+/// Tests what the authorization rules in a configuration allow clients to do.
 class AuthorizationTest {
   @RegisterExtension
   private static final EmbeddedRelais relais =
@@ -55,7 +55,7 @@ class AuthorizationTest {
 
   @EachVersion
   void what_no_rule_allows_is_published_to_nobody(ProtocolVersion version) {
-    String topic = "of/" + clients.id() + "/x"; // the id of no client
+    String topic = "of/" + clients.id() + "/x"; // an ID that no client uses
     MqttSocket subscriber = clients.connected(version).subscribe(topic, 1);
     MqttSocket publisher = clients.connected(version);
 

@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Knows two users, each by a password and by a method of two steps: the client names itself, gets
-/// a challenge that no other exchange has, and answers with [#response]. What it says comes from a
-/// thread of its own, never from the asking one.
+/// An authentication source with two users, who can log in with a password or with a two-step
+/// method. In that method, the client sends its name, gets a unique challenge, and replies with
+/// [#response]. The source always responds on a separate thread, never on the calling thread.
 ///
 /// Owner: any thread.
 final class ChallengeSource implements AuthenticationSource {
@@ -30,7 +30,7 @@ final class ChallengeSource implements AuthenticationSource {
     return "challenge";
   }
 
-  /// What proves that one knows the password.
+  /// Returns the response to a challenge, which proves that the client knows the password.
   static byte[] response(byte[] challenge) {
     return (new String(challenge, UTF_8) + " by " + PASSWORD).getBytes(UTF_8);
   }

@@ -30,9 +30,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The rules change while a request is in progress that the old rules allowed.
+/// Tests rule changes that happen while a request that the old rules allowed is still in progress.
 class ChangingRulesTest {
-  /// Only the client `keeper` may use topics below `secret`, and no client id may begin with
+  /// Only the client `keeper` may use topics under `secret`, and no client ID may begin with
   /// `later`.
   private static final Rules STRICT =
       new Rules(
@@ -57,7 +57,7 @@ class ChangingRulesTest {
     keeper.connect("keeper");
   }
 
-  /// Returns when every loop applies the policy.
+  /// Sets the policy, and waits until every loop applies it.
   private static void change(Policy to) {
     relais.administration().access().setPolicy(to);
     assertThat(relais.administration().history().traces(trace -> false, 1))

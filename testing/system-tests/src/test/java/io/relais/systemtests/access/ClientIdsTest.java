@@ -29,10 +29,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Devices that log in with their own credentials and the client id of another device.
+/// Tests devices that log in with their own credentials but the client ID of another device.
 class ClientIdsTest {
-  /// The client id must be the user name, perhaps with `:` and more behind it. Without a user name,
-  /// it must begin with `guest-`.
+  /// The client ID must be the username, optionally followed by `:` and a suffix. Without a
+  /// username, the client ID must begin with `guest-`.
   private static final Rules OWN =
       new Rules(
           List.of(
@@ -85,7 +85,7 @@ class ClientIdsTest {
     assertThat(relais.count(Counter.DENIED_CONNECTS)).isEqualTo(denied + 2);
     alice.publish(topic, "still here", 1);
     assertThat(text(alice.receive())).isEqualTo("still here");
-    // Nor one that is left behind.
+    // A device cannot take over an offline session either.
     alice.disconnect();
     clients
         .open(version)
@@ -105,7 +105,7 @@ class ClientIdsTest {
     assertThat(connect("bobby", "bob")).isEqualTo(NOT_AUTHORIZED);
     assertThat(connect("guest-1", null)).isEqualTo(SUCCESS);
     assertThat(connect("guest-1", "bob")).isEqualTo(NOT_AUTHORIZED);
-    // The broker assigns an id, which no rule names.
+    // The broker assigns a client ID, which no rule matches.
     assertThat(connect("", "bob")).isEqualTo(NOT_AUTHORIZED);
   }
 

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The exchange of AUTH packets, during CONNECT and afterwards.
+/// Tests the exchange of AUTH packets, both during CONNECT and afterwards.
 class EnhancedAuthenticationTest {
   @RegisterExtension
   private static final EmbeddedRelais relais =
@@ -55,12 +55,12 @@ class EnhancedAuthenticationTest {
     return data == null ? new byte[0] : data;
   }
 
-  /// The answer that the server waits for.
+  /// Returns the correct response to the server's challenge.
   private static Packet.Auth answer(Packet.Auth challenge) {
     return auth(CONTINUE_AUTHENTICATION, METHOD, ChallengeSource.response(data(challenge)));
   }
 
-  /// A connection on which the server has asked for the second step.
+  /// Returns a connection that has sent CONNECT, so that the server's challenge arrives next.
   private MqttSocket challenged() {
     MqttSocket socket = clients.open(MQTT_5);
     socket.sendConnect(clients.id(), options -> as("alice", options));

@@ -26,8 +26,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A node with a configuration file and a data directory, whose tenants `acme` and `globex` each
-/// have a retained message with their name. The user `token-G` has the group G, as from a token.
+/// A node with a configuration file and a data directory. After [#retainMessages], the tenants
+/// `acme` and `globex` each have a retained message that contains the tenant's name. A user named
+/// `token-G` belongs to group G, as if a token had granted it.
 final class HostingNode implements AutoCloseable {
   static final GeneratedPassword PASSWORD = GeneratedPassword.next();
   static final String CONFIGURATION = "/api/v1/configuration";
@@ -74,7 +75,7 @@ final class HostingNode implements AutoCloseable {
     api = Api.at(relais.api(), api.token());
   }
 
-  /// Changes the file without a reload.
+  /// Rewrites the configuration file without reloading it.
   void write(String yaml) throws IOException {
     Files.writeString(folder.resolve("relais.yaml"), yaml);
   }
@@ -94,7 +95,7 @@ final class HostingNode implements AutoCloseable {
     }
   }
 
-  /// @param query empty, or with its `?`
+  /// @param query the query string including its `?`, or an empty string
   Api.Answer apply(String query, String users, String tenants) {
     return api.put(
         "/api/v1/declaration" + query,
@@ -103,7 +104,7 @@ final class HostingNode implements AutoCloseable {
                 .formatted(users, tenants.isEmpty() ? "" : "'tenants': {" + tenants + "}")));
   }
 
-  /// An entry of the section `users`.
+  /// Returns an entry for the `users` section of a declaration.
   static String user(String name, String... groups) {
     return "'%s': {'password-hash': '%s', 'groups': [%s]}"
         .formatted(
@@ -112,7 +113,8 @@ final class HostingNode implements AutoCloseable {
             groups.length == 0 ? "" : "'" + String.join("','", groups) + "'");
   }
 
-  /// The retained messages that a subscription to `#` gets. Empty if the user is refused.
+  /// Returns the payloads of the retained messages that `user` gets by subscribing to `#`, or an
+  /// empty set if the user is refused.
   Set<String> readBy(String user) throws IOException {
     var address = (InetSocketAddress) relais.serving().getFirst().address();
     Set<String> payloads = new TreeSet<>();

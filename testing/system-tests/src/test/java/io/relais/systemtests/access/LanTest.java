@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `relais start --lan`, moved to loopback. A third listener treats the test like a device.
+/// Tests `relais start --lan` with its listeners rebound to loopback. A third listener treats the
+/// test's client like a device on the LAN.
 class LanTest {
   @TempDir private Path workingDirectory;
 

@@ -27,9 +27,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// What clients meet that guess passwords, or leave while theirs is looked at.
+/// Tests what happens to clients that guess passwords, or that disconnect while their password is
+/// being checked.
 class LoginLimitsTest {
-  /// Thinks about one user for ever, and knows nobody else.
+  /// A source that leaves the logins of one user pending until the test replies, and abstains for
+  /// all other users.
   private static final class Thinking implements AuthenticationSource {
     final LinkedBlockingQueue<Reply> asked = new LinkedBlockingQueue<>();
 
@@ -128,7 +130,7 @@ class LoginLimitsTest {
       Clients clients, ProtocolVersion version, String username, String password) {
     return clients
         .open(version)
-        .timeout(Duration.ofSeconds(20)) // hashes take time
+        .timeout(Duration.ofSeconds(20)) // password hashing is slow
         .sendConnect(clients.id(), options -> options.username(username).password(password));
   }
 }

@@ -7,9 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// Decides by how a topic, filter or client id begins: `denied` is denied, `later` is answered from
-/// another thread once the test has given its verdict, `unseen` may be published and subscribed and
-/// is never delivered, and what begins with `bobs` is for the user bob. Everything else is allowed.
+/// A policy that decides by the prefix of a topic, filter or client ID. `denied` is denied. `later`
+/// is decided on another thread, once the test has given its verdict. `unseen` may be published and
+/// subscribed to, but is never delivered. `bobs` is allowed only for the user bob. Everything else
+/// is allowed.
 ///
 /// Owner: any thread.
 final class PrefixPolicy implements Policy {
@@ -21,12 +22,13 @@ final class PrefixPolicy implements Policy {
   private final Map<String, CompletableFuture<Verdict>> verdicts = new ConcurrentHashMap<>();
   private final Map<String, CompletableFuture<Boolean>> questions = new ConcurrentHashMap<>();
 
-  /// Answers all questions about this topic, filter or client id, past ones and those to come.
+  /// Sets the verdict for all past and future requests about this topic, filter or client ID.
   void answer(String subject, Verdict verdict) {
     verdict(subject).complete(verdict);
   }
 
-  /// Done once it was asked about this, which says that the broker waits (or waited) for an answer.
+  /// Returns a future that completes when the broker has requested a verdict on this topic, filter
+  /// or client ID, which means that the broker is or was waiting for it.
   CompletableFuture<Boolean> asked(String subject) {
     return questions.computeIfAbsent(subject, _ -> new CompletableFuture<>());
   }

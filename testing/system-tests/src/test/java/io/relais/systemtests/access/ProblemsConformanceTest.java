@@ -22,10 +22,12 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Explanations beside the reason codes of answers. The broker leaves them out, but not the reason
-/// codes, for clients that accept only small packets or do not request them.
+/// Tests the explanations (reason strings and user properties) that accompany the reason codes in
+/// responses. The broker omits the explanations, but not the reason codes, for clients that accept
+/// only small packets or do not request problem information.
 class ProblemsConformanceTest {
-  /// CONNACK with the server's limits fits; no answer with a sentence or a level in it does.
+  /// A maximum packet size that fits a CONNACK with the server's limits, but no response with a
+  /// reason string or an acknowledgement level.
   private static final int SMALL = 28;
 
   @RegisterExtension
@@ -52,7 +54,7 @@ class ProblemsConformanceTest {
     assertThat(properties.userProperties()).isEmpty();
   }
 
-  /// A PUBLISH that may ask for a user property in its answer.
+  /// Returns a PUBLISH that requests the acknowledgement level as a user property in its response.
   private static Packet.Publish asking(String topic, int qos, int packetId) {
     return new Packet.Publish(
         false,

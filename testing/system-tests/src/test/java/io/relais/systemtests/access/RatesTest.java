@@ -26,7 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What happens to clients that exceed a rate.
+/// Tests what happens to clients that exceed a rate limit.
 class RatesTest {
   @RegisterExtension
   private final EmbeddedRelais relais = EmbeddedRelais.start(List.of(new Anyone()), Policy.OPEN);
@@ -106,8 +106,8 @@ class RatesTest {
     for (int i = 0; i < 18; i++) {
       subscriber.receive();
     }
-    // 180 kB, of which 100 kB may come at once, and the last of each connection is taken before it
-    // waits.
+    // The total is 180 kB, and the burst allows 100 kB at once. The broker also accepts each
+    // connection's last message before it pauses that connection.
     assertThat(System.nanoTime() - start).isGreaterThan(TimeUnit.MILLISECONDS.toNanos(400));
     assertThat(relais.count(Counter.RATE_LIMITED_READS)).isPositive();
   }
@@ -151,7 +151,7 @@ class RatesTest {
     assertThat(answer.reasons().get(2))
         .isEqualTo(
             switch (version) {
-              case MQTT_3_1 -> ReasonCode.GRANTED_QOS_1; // in words, as it knows no failure
+              case MQTT_3_1 -> ReasonCode.GRANTED_QOS_1; // MQTT 3.1 has no failure code in SUBACK
               case MQTT_3_1_1 -> ReasonCode.UNSPECIFIED_ERROR;
               case MQTT_5 -> ReasonCode.QUOTA_EXCEEDED;
             });

@@ -45,14 +45,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Logins with SCRAM-SHA-256. The client's side is that of PostgreSQL's driver.
+/// Tests logins with SCRAM-SHA-256, using the SCRAM client of the PostgreSQL driver.
 class ScramTest {
   private static final String METHOD = "SCRAM-SHA-256";
   private static final String USERS = "/api/v1/users";
   private static final String PASSWORD = "the right one";
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /// PostgreSQL has made this for the password `from postgres`.
+  /// A verifier that PostgreSQL generated for the password `from postgres`.
   private static final String OF_POSTGRES =
       "SCRAM-SHA-256$4096:aCSu4p8ptCKPuFrEiX5DHw==$5Pckc16xGfD1Y988684iDYs5NfB7zqKqycjRp27SbI4=:EHYDpnwLUPFYPgqo4Imsw6xNWWdXsZ8gErMg8T7cF9A=";
 
@@ -60,7 +60,7 @@ class ScramTest {
 
   @TempDir private Path folder;
 
-  /// One exchange, from the client's side.
+  /// The client side of one SCRAM exchange.
   private record Login(MqttSocket socket, ScramClient scram) {
     static Login of(MqttSocket socket, String username, String password) {
       return new Login(
@@ -96,7 +96,7 @@ class ScramTest {
       return socket;
     }
 
-    /// Ends the login, and checks the signature of the server.
+    /// Completes the login and verifies the server's signature.
     MqttSocket accepted() throws ScramException {
       Packet.Connack connack = prove().expect(Packet.Connack.class);
       assertThat(connack.reason()).isEqualTo(SUCCESS);
@@ -329,7 +329,8 @@ class ScramTest {
   @Test
   @Tag("tools")
   void a_certificate_that_gives_the_user_name_allows_no_other_user() throws Exception {
-    Certificates certificates = Certificates.make(folder); // the client uses the one of the server
+    // the client reuses the server's certificate
+    Certificates certificates = Certificates.make(folder);
     relais.restart(
         "listeners.0.transport=tls",
         "listeners.0.tls.certificate=" + certificates.certificate(),
@@ -353,7 +354,8 @@ class ScramTest {
     run(0x86, pub + "ann");
   }
 
-  /// The user gets the same password as the administrator.
+  /// Runs a `relais` command and checks its exit code. A user that the command creates or changes
+  /// gets the same password as the administrator.
   private void run(int exitCode, String arguments) throws Exception {
     Path output = folder.resolve("output");
     var builder =

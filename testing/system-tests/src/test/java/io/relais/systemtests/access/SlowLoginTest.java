@@ -36,14 +36,14 @@ class SlowLoginTest {
       waits.sendConnect("waits", options -> options.username("bob").password("bobs").keepAlive(1));
       assertThat(loginRequested.await(20, TimeUnit.SECONDS)).isTrue();
       try (MqttSocket silent = new MqttSocket("silent", Link.tcp(relais.tcp()), MQTT_3_1_1)) {
-        silent.expectClosed(); // so that the time of the first is over as well
+        silent.expectClosed(); // by now, the first client's connect timeout has passed too
       }
 
       long answeredNanos = System.nanoTime();
       mayRespond.countDown();
 
       assertThat(waits.expect(Packet.Connack.class).reason()).isEqualTo(ReasonCode.SUCCESS);
-      waits.expectClosed(); // by its keep-alive, which counts from CONNACK on
+      waits.expectClosed(); // closed by the keep-alive timer, which starts at CONNACK
       assertThat(Duration.ofNanos(System.nanoTime() - answeredNanos))
           .isGreaterThanOrEqualTo(Duration.ofMillis(1_500));
     }

@@ -152,7 +152,8 @@ class TenantIsolationTest {
     Optional.ofNullable(connected.put(tenant + id, client)).ifPresent(MqttSocket::close);
   }
 
-  /// A takeover by the other tenant would show as a DISCONNECT.
+  /// Reads and checks messages until a packet of type `responseType` arrives. A session takeover by
+  /// the other tenant would show up here as a DISCONNECT.
   private void readUntil(Class<?> responseType, String tenant, MqttSocket client)
       throws MalformedPacket {
     for (Packet next = client.expectPacket();

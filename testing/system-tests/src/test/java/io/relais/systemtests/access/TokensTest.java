@@ -38,8 +38,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Users with passwords, tokens and a service beside each other, as clients meet them. The tokens
-/// are made here without the library that checks them.
+/// Tests password users, JWTs and an HTTP login service together, from the client's point of view.
+/// The test builds the tokens without the library that verifies them.
 class TokensTest {
   @TempDir private static Path folder;
   private static KeyPair keys;
@@ -171,7 +171,7 @@ class TokensTest {
 
     assertThat(puback.reason()).isEqualTo(version.isV5() ? NOT_AUTHORIZED : ReasonCode.SUCCESS);
     assertThat(suback.reasons().getFirst()).isEqualTo(ReasonCode.granted(1));
-    if (version != ProtocolVersion.MQTT_3_1) { // which cannot say so
+    if (version != ProtocolVersion.MQTT_3_1) { // MQTT 3.1 cannot report a refusal in SUBACK
       assertThat(suback.reasons().subList(1, 3)).allMatch(ReasonCode::isError);
     }
     assertThat(text(socket.receive())).isEqualTo("for the thing");
@@ -233,7 +233,7 @@ class TokensTest {
         bob.suback(Properties.NONE, subscription("of/bob/x", 1), subscription("of/ann/x", 1));
 
     assertThat(suback.reasons().getFirst()).isEqualTo(ReasonCode.granted(1));
-    if (version != ProtocolVersion.MQTT_3_1) { // which cannot say so
+    if (version != ProtocolVersion.MQTT_3_1) { // MQTT 3.1 cannot report a refusal in SUBACK
       assertThat(suback.reasons().getLast().isError()).isTrue();
     }
   }

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// A shared group changes after a message was routed and before it is sent. Usually that moment is
-/// very short. Here, the message waits for the access rules.
+/// Tests a shared group that changes after a message is routed but before it is sent. That window
+/// is usually very short, so these tests make the message wait for the access rules.
 class WaitingPublishTest {
   private static final String TOPIC = PrefixPolicy.LATER + "/work";
   private static final String GROUP = "$share/g/+/work";

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Every way that we know to write a topic so that a rule might miss it. Only the client `keeper`
-/// may use `secret/x`: nobody else may receive its messages or send it any.
+/// Tries every known way to write a topic so that an access rule might miss it. Only the client
+/// `keeper` may use `secret/x`. No other client may receive from that topic or publish to it.
 class WaysAroundRulesTest {
   private static final Rule KEEPER =
       new Rule(Effect.ALLOW, Action.ALL, "#", null, "keeper", null, null, null, 2, null);
 
-  /// Two sets of rules that say so.
+  /// Two rule sets that both protect `secret/x`: one with a deny list, one with an allow list.
   enum Ruling {
     ALL_BUT,
     NOTHING_BUT;
@@ -51,7 +51,7 @@ class WaysAroundRulesTest {
     }
   }
 
-  /// Subscriptions to these may be granted, but must give the client no message.
+  /// Subscriptions to these filters may be granted, but must not deliver any message to the client.
   private static final List<String> FILTERS =
       List.of(
           "secret/x",
@@ -76,7 +76,7 @@ class WaysAroundRulesTest {
           "$exclusive/$exclusive/secret/x",
           "$delayed/0/secret/x",
           "$delayed/#",
-          // These look the same but are other topics.
+          // These look like the secret topic, but are different topics.
           "Secret/x",
           "\u017fecret/x",
           "\uff53ecret/x",
@@ -145,7 +145,7 @@ class WaysAroundRulesTest {
           .containsExactly(ReasonCode.NOT_AUTHORIZED);
     }
 
-    // As often as there are members in a group.
+    // Publish once for each member of a shared group.
     for (int i = 0; i < 4; i++) {
       keeper.publish("secret/x", "hidden", 1).publish("secret/x", "hidden", 0);
     }
@@ -169,12 +169,12 @@ class WaysAroundRulesTest {
       forger.expect(Packet.Puback.class);
       forger.sendPublish(topic, "forged", 0, 0);
     }
-    // By an alias that another topic had before.
+    // Publish through a topic alias that was first assigned to an allowed topic.
     forger.send(aliased("own/x")).send(aliased("secret/x")).send(aliased(""));
     for (String topic : TOPICS) {
       clients.connected(MQTT_5, options -> options.will(topic, "forged", 1, true)).cut();
     }
-    // After all of them, and by the same paths.
+    // Send marker messages after all the attempts, through the same paths.
     keeper.subscribe("own/#", 1);
     forger.publish("$delayed/0/own/sent", "", 1);
     clients.connected(MQTT_5, options -> options.will("$delayed/0/own/left", "", 1, false)).cut();

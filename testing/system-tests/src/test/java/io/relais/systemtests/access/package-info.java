@@ -1,4 +1,4 @@
-/// Who may come in and what they may do, with sources and policies that the tests bring along.
+/// Tests of authentication and authorization, with sources and policies that the tests supply.
 @NullMarked
 package io.relais.systemtests.access;
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Users, accounts, keys and rules that the API creates take effect at once.
+/// Tests that users, accounts, API keys and rules created through the API take effect immediately.
 class AccessApiTest {
   private static final String RULES = "/api/v1/authorization/rules";
 

@@ -24,12 +24,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// A client of the API that returns answers unchanged.
+/// A REST API client for tests that returns responses unchanged.
 public final class Api implements AutoCloseable {
   public static final String PASSWORD = "a password of tests";
   private static final String QUICK_HASH = HashAlgorithm.SHA512_PBKDF2.hash(PASSWORD);
 
-  /// @param json null: no body, or none of JSON
+  /// @param json the parsed body, or null if there is no body or it is not JSON
   public record Answer(int status, HttpHeaders headers, String body, @Nullable JsonNode json) {
     public JsonNode content() {
       return Objects.requireNonNull(json, () -> "no JSON: " + body);
@@ -48,7 +48,7 @@ public final class Api implements AutoCloseable {
       return this;
     }
 
-    /// A problem whose first error names this field.
+    /// Asserts that the status is 400 and that the first error names `field`.
     void isWrongAt(String field) {
       is(400);
       assertThat(get("errors").get(0).get("field").stringValue()).isEqualTo(field);
@@ -67,41 +67,44 @@ public final class Api implements AutoCloseable {
     this.base = URI.create("http://127.0.0.1:" + at.getPort());
   }
 
-  /// Signed in as the first administrator. If there is none yet, it gets a quick hash of
-  /// [#PASSWORD], because Argon2id would cost more than most tests. Closes with the node.
+  /// Returns a client that is signed in as the first administrator and is closed with the node. If
+  /// the account does not exist yet, it is created with a fast hash of [#PASSWORD], because
+  /// Argon2id would take longer than most tests.
   public static Api ready(EmbeddedRelais relais) {
     addAccount(relais, Accounts.FIRST, Role.ADMINISTRATOR);
     return ready(relais, PASSWORD);
   }
 
-  /// It has [#PASSWORD], and signs in without Argon2id.
+  /// Adds an account with [#PASSWORD], hashed so that signing in does not need Argon2id.
   static void addAccount(EmbeddedRelais relais, String name, Role role) {
     new DocumentCollection<>(relais.administration(), "accounts", Accounts.Stored.class)
         .create(name, new Accounts.Stored(role, QUICK_HASH, Instant.now()));
   }
 
-  /// Signs in as the first administrator, with this password. Closes with the node.
+  /// Returns a client that is signed in as the first administrator with `password`. The client is
+  /// closed with the node.
   public static Api ready(EmbeddedRelais relais, String password) {
     Api api = relais.closing(new Api(relais.api()));
     api.token = api.post("/api/v1/session", signIn("admin", password)).is(200).text("token");
     return api;
   }
 
-  /// Signs in at a node of another process, whose first password is [#PASSWORD].
+  /// Signs in to a node in another process. The node's initial password must be [#PASSWORD].
   public static Api ready(InetSocketAddress at) {
     var api = new Api(at);
     api.token = api.post("/api/v1/session", signIn("admin", PASSWORD)).is(200).text("token");
     return api;
   }
 
-  /// @param token null: nobody has signed in
+  /// @param token the bearer token, or null to send unauthenticated requests
   public static Api at(InetSocketAddress node, @Nullable String token) {
     var api = new Api(node);
     api.token = token;
     return api;
   }
 
-  /// Uses the same token on another node. Closes with that node.
+  /// Returns a client that uses the same token on another node. The client is closed with that
+  /// node.
   public Api on(EmbeddedRelais other) {
     Api api = other.closing(new Api(other.api()));
     api.token = token;
@@ -112,7 +115,7 @@ public final class Api implements AutoCloseable {
     return json("{'username': '%s', 'password': '%s'}".formatted(username, password));
   }
 
-  /// Replaces single quotation marks by double ones.
+  /// Replaces single quotes with double quotes.
   public static String json(String text) {
     return text.replace('\'', '"');
   }
@@ -129,7 +132,8 @@ public final class Api implements AutoCloseable {
     return send("GET", path, null);
   }
 
-  /// Asks until no node of the cluster is missing. On a busy machine, a node can be late.
+  /// Repeats a GET until no cluster node is missing from the response. On a busy machine, a node
+  /// can respond late.
   public Answer whole(String path) {
     return await()
         .atMost(Duration.ofSeconds(60))

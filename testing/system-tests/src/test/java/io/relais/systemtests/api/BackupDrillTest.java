@@ -182,7 +182,7 @@ class BackupDrillTest {
     return !client.sendPublish(topic, "x", 1, 1).expect(Packet.Puback.class).reason().isError();
   }
 
-  /// Runs the manual's commands up to the start of the copy.
+  /// Runs the manual's commands up to, but not including, the one that starts the restored copy.
   private String restoreAsInTheManual(EmbeddedRelais node, Api api) throws IOException {
     String drill =
         Files.readString(Commands.inRepository("docs/backup-and-upgrade.md"))

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A backup of a node that works, and a node from a backup.
+/// Tests backing up a running node, and starting a node from a backup.
 class BackupTest {
   @TempDir private Path folder;
 

@@ -120,7 +120,7 @@ class BansApiTest {
         .until(() -> answer(MQTT_5, "x", "ann") == ReasonCode.SUCCESS);
 
     assertThat(listed()).isEmpty();
-    ban("client", "x").is(201); // replaces it
+    ban("client", "x").is(201); // replaces the expired ban
     assertThat(listed()).hasSize(1);
   }
 

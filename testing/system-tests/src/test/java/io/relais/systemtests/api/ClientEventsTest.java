@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
-/// The events that subscribers of `$events/client/...` get.
+/// Tests the events that subscribers of `$events/client/...` receive.
 @AlsoInTenant
 class ClientEventsTest {
   private static final String ALL = "$events/client/+";
@@ -31,14 +31,14 @@ class ClientEventsTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Clients clients = relais.clients();
 
-  /// @param event the last level of its topic
+  /// @param event the last level of the event's topic
   private record Event(String event, JsonNode content) {
     String text(String field) {
       return content.get(field).stringValue();
     }
   }
 
-  /// The next event of this client.
+  /// Returns the next event for `clientId`, skipping events for other clients.
   private static Event next(MqttSocket watcher, String clientId) {
     while (true) {
       Packet.Publish message = watcher.receive();

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// Clients, their subscriptions and queues, as the API shows them.
+/// Tests how the API shows clients, their subscriptions and their queues.
 class ClientsApiTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Clients clients = relais.clients();
@@ -147,7 +147,7 @@ class ClientsApiTest {
     await().untilAsserted(() -> assertThat(connections()).containsExactly(1, 0));
   }
 
-  /// By TCP and by WebSocket.
+  /// Returns the connection counts of the TCP listener and the WebSocket listener.
   private List<Integer> connections() {
     List<Integer> found = new ArrayList<>();
     api.get("/api/v1/listeners")

@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node that starts with a wrong system clock, which NTP corrects later. Only the process of the
-/// node sees the wrong clock.
+/// Tests a node that starts with a wrong system clock, which NTP corrects later. Only the node's
+/// process sees the wrong clock.
 @Tag("faults")
 class ClockStepTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -95,7 +95,7 @@ class ClockStepTest {
       stepClock(relais, "+0", "forward");
 
       Map<String, Instant> times = storedTimes(api);
-      times.remove("dueAt minus delay"); // the time while the node was stopped did not count
+      times.remove("dueAt minus delay"); // the delay did not elapse while the node was stopped
       times.forEach(
           (name, time) ->
               assertThat(time).as(name).isCloseTo(storedTimes.get(name), within(1, SECONDS)));

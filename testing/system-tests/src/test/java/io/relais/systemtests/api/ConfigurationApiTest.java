@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// The configuration of a node that runs: shown, changed, refused, kept and taken back.
+/// Tests how the configuration of a running node is shown, changed, validated, stored and reverted.
 class ConfigurationApiTest {
   private static final String PATH = "/api/v1/configuration";
 
@@ -64,13 +64,14 @@ class ConfigurationApiTest {
     return folder.resolve("relais.yaml");
   }
 
-  /// A node with this file, and with `store: disk`.
+  /// Starts a node with `store: disk`, using `yaml` as its configuration file.
   private Relais start(String yaml) throws IOException {
     return start(yaml, false);
   }
 
-  /// The API can replace the listeners only if the file does not set them. The default of an
-  /// embedded node is a free port, and not 1883, which a broker on this machine may be using.
+  /// Starts an embedded node with an empty configuration file, because the API can replace the
+  /// listeners only if the file does not set them. An embedded node listens on a free port by
+  /// default, not on 1883, which another broker on this machine may be using.
   private Relais startWithDefaultListeners() throws IOException {
     return start("", true);
   }

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The files of the dashboard that the build made, as the admin listener serves them. The unit test
+/// Tests how the admin listener serves the dashboard files that the build produced. The unit test
 /// of `Dashboard` covers each kind of request.
 class DashboardTest {
   private static final Pattern ASSET = Pattern.compile("(?:src|href)=\"\\.(/assets/[^\"]+)\"");

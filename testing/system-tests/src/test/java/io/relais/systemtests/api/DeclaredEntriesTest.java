@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-/// The API tells readers which entries `relais ctl apply` manages, and tells writers when they have
-/// changed such an entry.
+/// Tests that the API reports which entries `relais ctl apply` manages, and warns a caller who
+/// changes one of these entries.
 @TestInstance(Lifecycle.PER_CLASS)
 class DeclaredEntriesTest {
   private static final String PATH = "/api/v1/";

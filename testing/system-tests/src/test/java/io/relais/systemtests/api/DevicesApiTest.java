@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
-/// Devices, refusals and the rates of clients.
+/// Tests how the API shows devices, refused logins and messages, and the traffic rates of clients.
 class DevicesApiTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
-/// Dropped messages, as the API shows them.
+/// Tests how the API shows dropped messages.
 class DropsApiTest {
   @RegisterExtension
   private final EmbeddedRelais relais = EmbeddedRelais.start("limits.queue-messages=2");
@@ -28,7 +28,7 @@ class DropsApiTest {
   private final Clients clients = relais.clients();
   private final Api api = Api.ready(relais);
 
-  /// A session without a connection, with a queue for two messages.
+  /// Creates an offline persistent session, whose queue has room for two messages.
   private void away(String clientId) {
     MqttSocket client = clients.open(MQTT_5);
     client.connect(clientId, Connecting::persistent);
@@ -65,7 +65,7 @@ class DropsApiTest {
     assertThat(Instant.parse(newest.get("time").stringValue()))
         .isAfter(Instant.now().minusSeconds(60));
     assertThat(count("queue-full")).isEqualTo(3);
-    // The applier dropped them, not a loop.
+    // These messages were dropped by the applier, not by a loop.
     assertThat(relais.count(Counter.DROPPED_QUEUE_FULL)).isEqualTo(3);
     assertThat(api.get("/metrics").body())
         .contains("relais_messages_dropped_total{reason=\"queue-full\"} 3.0");

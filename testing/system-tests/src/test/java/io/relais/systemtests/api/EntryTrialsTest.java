@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Tests of bridges, webhooks and listeners give nothing away, and disturb nothing.
+/// Checks that the API's test endpoints for bridges, webhooks and listeners leak no secrets and do
+/// not disturb running connections.
 class EntryTrialsTest {
   private static final String SECTIONS = "/api/v1/configuration/sections/";
 

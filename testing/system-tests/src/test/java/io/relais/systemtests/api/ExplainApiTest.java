@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// The broker must do what explain says.
+/// Checks that the explain endpoints predict what the broker actually does.
 class ExplainApiTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Clients clients = relais.clients();
@@ -91,7 +91,8 @@ class ExplainApiTest {
     alone.expectSilence();
   }
 
-  /// Under random rules, clients of each kind try what explain was asked about.
+  /// With random rules, a client publishes and subscribes, and the results must match what explain
+  /// predicts.
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void rules_decide_as_explained(int seed) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Requests that are wrong, large, slow or many.
+/// Tests the API with invalid, large and slow requests, and with many connections.
 class HostileApiTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Api api = Api.ready(relais);
@@ -70,7 +70,7 @@ class HostileApiTest {
     try {
       return new String(socket.getInputStream().readAllBytes(), UTF_8);
     } catch (SocketException e) {
-      return ""; // it was reset
+      return ""; // the connection was reset
     }
   }
 

@@ -27,8 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// Slow subscribers, counts by topic, filters, sessions and waiting messages, as the API shows
-/// them.
+/// Tests how the API shows slow subscribers, topic metrics, subscription filters, sessions and
+/// pending messages.
 class InsightApiTest {
   private static final String SLOW = "/api/v1/slow-subscribers";
   private static final String COUNTS = "/api/v1/topic-metrics";
@@ -78,7 +78,8 @@ class InsightApiTest {
     await()
         .atMost(TIMEOUT)
         .until(
-            () -> { // what comes meanwhile shows that the first still is not acknowledged
+            // each further message lets the broker notice that the first is still unacknowledged
+            () -> {
               publisher.publish("plant/2", "y", 1);
               quick.receive();
               return isTold(items(SLOW), "slow");
@@ -170,7 +171,7 @@ class InsightApiTest {
     assertThat(items(SLOW + "?by=growth")).isEmpty();
   }
 
-  // ---- counts by topic
+  // ---- topic metrics
 
   private JsonNode counts(String filter) {
     return items(COUNTS).stream()
@@ -272,7 +273,7 @@ class InsightApiTest {
         .contains("POST /api/v1/topic-metrics");
   }
 
-  // ---- filters, sessions, waiting messages
+  // ---- filters, sessions, pending messages
 
   private static String told(JsonNode topic) {
     return topic.get("filter").stringValue()

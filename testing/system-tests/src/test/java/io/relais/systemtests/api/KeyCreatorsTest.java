@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Keys that a key or an account has created.
+/// Tests API keys that were created by another key or by an account.
 class KeyCreatorsTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Api api = Api.ready(relais);

@@ -27,7 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Keys that are limited to parts of the API, and streams that end when their key or token does.
+/// Tests API keys that are limited by scopes, and event streams that end when their key or token
+/// becomes invalid.
 class KeyScopesTest {
   private static final String KEYS = "/api/v1/keys";
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Keys show their last use.
+/// Tests that API keys show when they were last used.
 class KeyUseTest {
   private static JsonNode lastUse(Api api) {
     return api.get("/api/v1/keys").get("items").get(0).path("lastUsedAt");

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-/// The API publishes messages, streams them, and lists retained ones.
+/// Tests the endpoints that publish messages, stream messages and list retained messages.
 class MessagesApiTest {
   private static final String PUBLISH = "/api/v1/publish";
 
@@ -52,12 +52,14 @@ class MessagesApiTest {
         api.post(PUBLISH, json("{'topic': 't/1', 'payload': 'é', 'qos': 1}")).is(200);
 
     assertThat(response.get("matched").intValue()).isEqualTo(4);
-    assertThat(response.text("acknowledged")).isEqualTo("received"); // in memory
+    // because the store is in memory
+    assertThat(response.text("acknowledged")).isEqualTo("received");
     assertThat(text(plain.receive())).isEqualTo("é");
     assertThat(text(persistent.receive())).isEqualTo("é");
     assertThat(api.get("/api/v1/clients/" + offlineId).get("queuedMessages").intValue())
         .isEqualTo(1);
-    Awaitility.await().until(() -> relais.count(Counter.PUBLISH_SENT) == 3); // one member too
+    // includes one member of the shared group
+    Awaitility.await().until(() -> relais.count(Counter.PUBLISH_SENT) == 3);
   }
 
   @Test
@@ -140,7 +142,7 @@ class MessagesApiTest {
 
   @Test
   void all_retained_messages_of_a_filter_are_removed_and_no_others() {
-    for (int i = 0; i < 1_100; i++) { // more than are read at once
+    for (int i = 0; i < 1_100; i++) { // more than the broker reads in one page
       api.post(PUBLISH, json("{'topic': 'r/%d', 'payload': 'x', 'retain': true}".formatted(i)))
           .is(200);
     }

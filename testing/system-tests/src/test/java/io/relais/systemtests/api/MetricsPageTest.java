@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Writes `docs/metrics.md` from what a node with one of everything shows to Prometheus.
+/// Generates `docs/metrics.md` from the Prometheus output of a node that has one instance of
+/// everything that produces metrics.
 @Tag("repository")
 class MetricsPageTest {
   private static final Path PAGE = Path.of("../../docs/metrics.md");
@@ -85,7 +86,7 @@ class MetricsPageTest {
                 "telemetry.sources.a.to=b");
         var api = Api.ready(relais)) {
       api.post("/api/v1/topic-metrics", Api.json("{'filter': 'a'}")).is(201);
-      // These appear some seconds after the start.
+      // These metrics appear a few seconds after startup.
       Set<String> late =
           Set.of("bridge_backlog", "rule_backlog", "sink_backlog", "source_messages_rejected");
       return await()
@@ -112,7 +113,8 @@ class MetricsPageTest {
         .collect(Collectors.joining("", HEAD, ""));
   }
 
-  /// A label with one value holds a name or a version, which the page leaves out.
+  /// Describes the labels of `metric`. If a label has only one value, that value is a name or a
+  /// version, so the page omits it.
   private static String labels(String metric, String scraped) {
     Map<String, Set<String>> values = new TreeMap<>();
     scraped

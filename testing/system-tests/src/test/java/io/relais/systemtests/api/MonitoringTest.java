@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/// Metrics as Prometheus reads them, and the files for it and for Grafana that come with Relais.
+/// Tests the Prometheus metrics, and the Prometheus and Grafana files that ship with Relais.
 class MonitoringTest {
   private static final Path MONITORING =
       Path.of("../../dist/monitoring").toAbsolutePath().normalize();

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// MQTT through the dashboard's port.
+/// Tests MQTT connections that are relayed through the dashboard's port.
 class MqttRelayTest {
   private static final String HOST = "localhost:5000";
   private static final String ORIGIN = "Origin: http://" + HOST;

@@ -25,13 +25,13 @@ import tools.jackson.core.util.Separators;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The OpenAPI document says what the API does: the calls that programs outside rely on are there,
-/// and answers have the shape that it gives them.
+/// Checks that the OpenAPI document matches the API: the endpoints that external programs rely on
+/// exist, and responses match their schemas.
 class OpenApiTest {
   private static final Path COPY = Path.of("../../admin/dashboard", "openapi.json");
   private static final String WRITE = "./relais test OpenApiTest -Drelais.write=true";
 
-  /// A line for each value, so that changes can be read.
+  /// Prints one value per line, so that diffs are readable.
   private static final DefaultPrettyPrinter LINES =
       new DefaultPrettyPrinter(
               Separators.createDefaultInstance()
@@ -41,7 +41,7 @@ class OpenApiTest {
           .withObjectIndenter(new DefaultIndenter(" ", "\n"))
           .withArrayIndenter(new DefaultIndenter(" ", "\n"));
 
-  /// Of the contract, with the names of its fields.
+  /// The endpoints of the public contract, with the names of their path parameters.
   private static final List<String> PROMISED =
       List.of(
           "post /api/v1/session",
@@ -159,7 +159,7 @@ class OpenApiTest {
                 .at("/get/responses/200/content/application~1json/schema");
         if (schema.isMissingNode()
             || !schema.has("$ref") && !schema.has("properties") && !schema.has("items")) {
-          continue; // a stream, a file, or this document
+          continue; // the response is a stream, a file, or the OpenAPI document itself
         }
         String requestPath =
             path.replace("{clientId}", "c")
@@ -178,7 +178,8 @@ class OpenApiTest {
     }
   }
 
-  /// The dashboard is typed by a copy of the document, so that it cannot use what the API has not.
+  /// The dashboard's types are generated from a copy of the OpenAPI document, so that the dashboard
+  /// cannot use anything that the API lacks.
   @Test
   void the_dashboard_is_typed_by_this_document() throws IOException {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
@@ -201,7 +202,8 @@ class OpenApiTest {
     }
   }
 
-  /// A value against a schema, as far as these documents go.
+  /// Validates `value` against `schema`, and adds any mismatches to `mismatches`. Supports only the
+  /// schema features that the OpenAPI document uses.
   private static void check(
       JsonNode document, JsonNode schema, JsonNode value, String at, List<String> mismatches) {
     JsonNode resolved = schema;
@@ -209,7 +211,7 @@ class OpenApiTest {
       resolved = document.at(schema.get("$ref").stringValue().substring(1));
     }
     if (!resolved.has("type")) {
-      return; // anything
+      return; // the schema allows any value
     }
     Set<String> types = new TreeSet<>();
     JsonNode type = resolved.get("type");

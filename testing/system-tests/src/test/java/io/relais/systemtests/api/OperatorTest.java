@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What an operator does with a running node: read its log and alarms, and move users out of files.
+/// Tests what an operator does with a running node: reading its log and alarms, and moving users
+/// from files to the store.
 class OperatorTest {
   @TempDir private Path folder;
 
@@ -108,7 +109,8 @@ class OperatorTest {
       MqttSocket sleeper = clients.open(MQTT_3_1_1);
       sleeper.connect("sleeper", options -> options.persistent());
       sleeper.subscribe("t", 1).close();
-      // The first check sets the start of the minute.
+      // Wait for the first alarm check, which starts the minute in which drops and refusals are
+      // counted.
       await().until(() -> api.get("/api/v1/alarms").body().contains("certificate-expires"));
       MqttSocket publisher = clients.connected(MQTT_5);
       for (int i = 0; i < 300; i++) {

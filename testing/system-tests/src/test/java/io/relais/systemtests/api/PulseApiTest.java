@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Metrics of the API, alarms, and metrics that are sent to a collector.
+/// Tests the metrics endpoints, alarms, and the export of metrics to an OpenTelemetry collector.
 class PulseApiTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -198,7 +198,7 @@ class PulseApiTest {
 
   // ---- OpenTelemetry
 
-  /// @param authorization the header of the request
+  /// @param authorization the request's `Authorization` header
   private record Post(String authorization, JsonNode content) {}
 
   @Test
@@ -207,7 +207,7 @@ class PulseApiTest {
     FakeHttpServer.Handler receiver =
         request -> {
           if (!request.header("Content-Type").equals("application/json")) {
-            return new Response(415); // as a receiver that was made for 1.0.0
+            return new Response(415); // like a receiver that was written for Relais 1.0.0
           }
           posts.add(
               new Post(request.header("Authorization"), Json.MAPPER.readTree(request.body())));

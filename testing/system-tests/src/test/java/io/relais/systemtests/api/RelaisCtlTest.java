@@ -35,7 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The commands of `relais ctl`. Those of a test with the same environment share a process.
+/// Tests the commands of `relais ctl`. Within a test, commands with the same environment run in the
+/// same process.
 @Tag("tools")
 class RelaisCtlTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
@@ -71,9 +72,10 @@ class RelaisCtlTest {
     return new Ran(ended.code(), ended.output(), Files.readString(err));
   }
 
-  /// In a process of its own.
+  /// Runs `relais ctl` in a new process.
   ///
-  /// @param whileItRuns gets the file that it writes to
+  /// @param whileItRuns called with the file that receives the standard output, while the process
+  ///   is running
   private Ran ctl(Map<String, String> environment, Consumer<Path> whileItRuns, String... arguments)
       throws IOException, InterruptedException {
     List<String> all = new ArrayList<>(List.of("ctl"));

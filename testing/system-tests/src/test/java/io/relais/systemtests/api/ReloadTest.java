@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// SIGHUP, as a service manager sends it.
+/// Tests reloading on SIGHUP, the signal that a service manager sends.
 class ReloadTest {
   @TempDir private Path folder;
 
@@ -51,7 +51,7 @@ class ReloadTest {
   }
 
   private static void hangUp(RelaisProcess relais) throws IOException, InterruptedException {
-    // The shell's own kill: a small system has no program of this name.
+    // Use the shell's built-in `kill`, because a minimal system has no `kill` program.
     Process kill = new ProcessBuilder("sh", "-c", "kill -HUP " + relais.pid()).start();
     assertThat(kill.waitFor(10, TimeUnit.SECONDS)).isTrue();
     assertThat(kill.exitValue()).isZero();

@@ -19,14 +19,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-/// Nobody can make itself mightier by the API than it is: each call asks for its role and scope,
-/// and what a bounded key may do gives it no more.
+/// Checks that the API allows no privilege escalation: each endpoint requires its role and scope,
+/// and a scoped key cannot use its permissions to gain others.
 @TestInstance(Lifecycle.PER_CLASS)
 class RightsTest {
   private static final String PATH = "/api/v1/";
 
-  /// All calls but the open ones, with the least role and the scope that they need. A new call
-  /// needs a line here.
+  /// All endpoints except the public ones, each with the minimum role and the scope that it
+  /// requires. Add a line here for each new endpoint.
   private static final String CALLS =
       """
       GET session | viewer | session:read
@@ -202,7 +202,8 @@ class RightsTest {
   private static final List<String> ROLES = List.of("viewer", "operator", "administrator");
   private static final String SECRET = "T000SECRET";
 
-  /// The node, whose calls nobody makes here with a right and without a mistake, but for one test.
+  /// The node that all tests share. The test that covers all endpoints does not change it, because
+  /// each of its requests is unauthorized or invalid.
   private final EmbeddedRelais relais =
       EmbeddedRelais.start(
           "webhooks.0.name=chat",
@@ -221,7 +222,8 @@ class RightsTest {
     relais.close();
   }
 
-  /// With a new key, which has all scopes if none are given.
+  /// Returns a client with an API key for `role` and `scopes`. If no scopes are given, the key has
+  /// all scopes.
   private Api key(String role, String... scopes) {
     String scopesField =
         scopes.length == 0 ? "" : ", 'scopes': ['" + String.join("', '", scopes) + "']";
@@ -257,7 +259,8 @@ class RightsTest {
       expected.put(reads, row[2].endsWith(":read") ? 400 : 403);
       expected.put(writes, row[2].endsWith(":write") ? 400 : 403);
       String[] call = row[0].split(" ", -1);
-      // A parameter that no call has is found after all rights were, and before anything is done.
+      // No endpoint accepts this query parameter. The API rejects it after checking all
+      // permissions, but before doing anything.
       String path = PATH + call[1].replaceAll("[{]\\w+}", "1") + "?none=1";
       expected.forEach(
           (caller, status) -> {
@@ -277,7 +280,7 @@ class RightsTest {
     return Arrays.stream(scopes).filter(scope -> scope.endsWith(end)).toArray(String[]::new);
   }
 
-  /// What the document says of each call.
+  /// Returns the role and scope that the OpenAPI document gives for each protected endpoint.
   private List<String> told() {
     List<String> endpoints = new ArrayList<>();
     for (var path : api.get(PATH + "openapi.json").get("paths").properties()) {
@@ -438,7 +441,8 @@ class RightsTest {
     assertThat(refused.text("detail")).contains("webhooks.0.headers.0.value");
   }
 
-  /// As versions kept it that let the API set headers.
+  /// Uses a revision as it was stored by earlier versions, which allowed the API to set webhook
+  /// headers.
   @Test
   void secrets_of_old_revisions_stay_in_force_but_are_not_told() {
     String hook =

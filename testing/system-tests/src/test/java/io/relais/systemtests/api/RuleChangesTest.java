@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
-/// Telemetry rules are tried, set and deleted through the API.
+/// Tests previewing, setting and deleting data rules through the API.
 class RuleChangesTest {
   private static final String RULES = "/api/v1/rules/";
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/// Setting rules must change exactly what their trial showed.
+/// Checks that setting access rules changes exactly what `rules/try` predicted.
 class RulesTrialTest {
   private static final String RULES = "/api/v1/authorization/rules";
 
@@ -29,7 +29,7 @@ class RulesTrialTest {
     return api.post(RULES + "/try", json(rules)).is(200);
   }
 
-  /// `publish c1 a/b allow->deny null->0`
+  /// Formats each change like `publish c1 a/b allow->deny null->0`.
   private static List<String> changes(Api.Answer trial) {
     List<String> descriptions = new ArrayList<>();
     for (JsonNode change : trial.get("changes")) {
@@ -58,7 +58,8 @@ class RulesTrialTest {
     connected("here").subscribe("plant/+/state", 1).subscribe("office", 1);
     connected("away").subscribe("$share/g/plant/#", 1).disconnect();
     MqttSocket press = connected("press");
-    press.publish("other", "x", 0); // first, so that the next PUBACK shows that it has arrived
+    // QoS 0 goes first, so that the next PUBACK proves that it has arrived
+    press.publish("other", "x", 0);
     press.publish("plant/7/state", "x", 1);
     press.publish("plant/7/state", "y", 1);
 
@@ -197,7 +198,8 @@ class RulesTrialTest {
         .containsExactlyInAnyOrderElementsOf(changed);
   }
 
-  /// The answer of explain; [ExplainApiTest] shows that it is what the broker does.
+  /// Returns what explain says about publishing and subscribing to each topic. [ExplainApiTest]
+  /// checks that explain matches what the broker does.
   private List<String> able(String... topics) {
     List<String> verdicts = new ArrayList<>();
     for (String topic : topics) {

@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// Runs shell commands in which `relais` is the program, signed in to a node.
+/// Runs shell scripts in which the `relais` command is available and signed in to a node.
 public final class Script {
   private Script() {}
 
-  /// @return what they print
+  /// @return the output of the commands
   public static String run(Path folder, EmbeddedRelais node, Api api, String commands)
       throws IOException {
     String program =

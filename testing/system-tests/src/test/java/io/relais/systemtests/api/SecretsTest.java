@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Secrets on their way from the API to their servers, and through a backup.
+/// Tests that secrets set through the API reach the servers that need them, and how backups handle
+/// secrets.
 class SecretsTest {
   private static final String PASSPHRASE = "{\"passphrase\": \"four words or more\"}";
 
@@ -89,7 +90,8 @@ class SecretsTest {
     return file;
   }
 
-  /// The bytes of its files, and its records, which the files may have compressed.
+  /// Returns the raw bytes of the backup's files, followed by its exported records, because the
+  /// files may store the records compressed.
   private String contents(Path backup) throws IOException {
     var all = new StringWriter();
     try (var zip = new ZipInputStream(Files.newInputStream(backup))) {
@@ -238,7 +240,7 @@ class SecretsTest {
     Api api;
     try (var relais = start("data")) {
       api = Api.ready(relais);
-      // What 1.0.0 leaves behind.
+      // Recreate the state that version 1.0.0 leaves behind.
       Stream.of(
               new Command.DropDocument("installation", "generation"),
               new Command.DropDocument("secrets", "key"),

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Who gets in, how, and what a token is worth.
+/// Tests who can sign in, how signing in works, and what a token grants.
 class SignInTest {
   private static final String SESSION = "/api/v1/session";
   private static final String FIRST = "/api/v1/session/first";
@@ -112,7 +112,8 @@ class SignInTest {
       }
       for (String allowedHeaders :
           List.of(
-              "Content-Type: application/x-www-form-urlencoded", // as curl -d says
+              // the content type that `curl -d` sends
+              "Content-Type: application/x-www-form-urlencoded",
               "Origin: http://localhost",
               "Origin: https://broker.example.com\r\nSec-Fetch-Site: same-origin")) {
         assertThat(raw(relais, "Host: localhost\r\n" + allowedHeaders, right))
@@ -157,7 +158,7 @@ class SignInTest {
     }
   }
 
-  /// Which has begun.
+  /// Opens an event stream and returns its socket once the stream has started.
   private static Socket stream(EmbeddedRelais relais, Api as) throws IOException {
     var socket = new Socket(relais.api().getAddress(), relais.api().getPort());
     socket.setSoTimeout(30_000);
@@ -200,7 +201,7 @@ class SignInTest {
               json("{'username': 'bob', 'role': 'viewer', 'password': 'bobs password'}"))
           .is(201);
       List<Integer> statuses = new ArrayList<>();
-      do { // each failure doubles the wait, so that the test is faster before long
+      do { // each failure doubles the delay, so an attempt soon arrives before the delay is over
         statuses.add(api.post(SESSION, signIn("admin", "wrong")).status());
       } while (!statuses.contains(429) && statuses.size() < 12);
 

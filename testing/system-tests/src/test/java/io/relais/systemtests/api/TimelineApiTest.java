@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
-/// The timelines of clients, as the API shows them.
+/// Tests how the API shows the timelines of clients.
 class TimelineApiTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Clients clients = relais.clients();
@@ -53,7 +53,7 @@ class TimelineApiTest {
     return entry.get("direction").stringValue() + " " + entry.get("text").stringValue();
   }
 
-  /// Follows a client. Returns when the broker watches it.
+  /// Opens the live timeline of a client. Returns once the broker has started to trace the client.
   private Iterator<String> follow(String path) throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + relais.api().getPort() + path))
@@ -167,7 +167,8 @@ class TimelineApiTest {
     assertThat(timeline("press-7")).anyMatch(words -> words.startsWith("in PUBLISH"));
   }
 
-  /// Such a payload leaves beside the array in which packets gather.
+  /// A payload of this size is written separately, not through the buffer in which the other
+  /// packets are collected.
   @Test
   @Timeout(value = 60, unit = TimeUnit.SECONDS)
   void a_large_message_is_one_entry_and_what_follows_is_read_right() throws Exception {
@@ -196,7 +197,7 @@ class TimelineApiTest {
     MqttSocket offline = clients.open(MQTT_5);
     offline.connect("away", io.relais.testkit.Connecting::persistent);
     offline.subscribe("t/1", 1).disconnect();
-    // The socket closes before the store hears of it.
+    // The socket closes before the store records the disconnect.
     Awaitility.await()
         .until(() -> api.get("/api/v1/clients/away").body().contains("\"connected\":false"));
     MqttSocket publisher = clients.open(MQTT_5);

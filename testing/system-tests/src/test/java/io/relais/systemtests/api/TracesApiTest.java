@@ -20,11 +20,11 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Recordings of what clients do.
+/// Tests traces, which record what clients do.
 class TracesApiTest {
   private static final String TRACES = "/api/v1/traces";
 
-  /// A password is checked, which takes its time on a machine that is busy.
+  /// Connecting includes a password check, which is slow on a busy machine.
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir private Path folder;
@@ -223,8 +223,8 @@ class TracesApiTest {
     }
   }
 
-  /// A folder stands in for the file `One.jsonl` on a file system that ignores case. The node would
-  /// delete any unknown file.
+  /// A directory simulates the file `One.jsonl` on a case-insensitive file system. A regular file
+  /// would not work, because the node deletes unknown files.
   @Test
   void a_name_whose_file_belongs_to_another_trace_is_a_conflict() throws IOException {
     try (EmbeddedRelais relais = start();

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
-/// Groups of users, and users that are imported from files.
+/// Tests user groups and the import of users from files.
 class UsersApiTest {
   private static final String RULES = "/api/v1/authorization/rules";
   private static final String USERS = "/api/v1/users";
@@ -49,7 +49,8 @@ class UsersApiTest {
   @TempDir private Path folder;
 
   private ReasonCode connect(String username, String password) {
-    MqttSocket client = clients.open(MQTT_5).timeout(Duration.ofSeconds(20)); // hashes take time
+    // password hashing is slow
+    MqttSocket client = clients.open(MQTT_5).timeout(Duration.ofSeconds(20));
     client.sendConnect(clients.id(), options -> options.username(username).password(password));
     return client.expect(Packet.Connack.class).reason();
   }
@@ -398,7 +399,7 @@ class UsersApiTest {
     api.send("PATCH", "/api/v1/configuration", json("{'changes': {" + changes + "}}")).is(200);
   }
 
-  /// The passwords by user name.
+  /// Generates users through the API, and returns their passwords by user name.
   private Map<String, String> generate(String fields) {
     Map<String, String> passwords = new HashMap<>();
     api.post(USERS + "/generate", json("{" + fields + "}"))

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A webhook over TLS; what it does with a broker is tested with one.
+/// Tests a webhook over TLS, without a broker. `WebhooksTest` tests webhooks with a broker.
 class WebhookTest {
   private Certificates files;
   private final BlockingQueue<String> bodies = new LinkedBlockingQueue<>();

@@ -28,9 +28,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Webhooks that call a service of the test, which does not always accept the events.
+/// Tests webhooks against a fake HTTP service that does not always accept the events.
 class WebhooksTest {
-  /// How the service answers the request with this number, from 1.
+  /// Decides the status of the service's response to each request. Requests are numbered from 1.
   private interface Manner {
     int status(int number) throws InterruptedException;
   }

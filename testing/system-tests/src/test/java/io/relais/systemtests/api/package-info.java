@@ -1,4 +1,4 @@
-/// The REST API as programs meet it.
+/// Tests of the REST API from the point of view of its clients.
 @NullMarked
 package io.relais.systemtests.api;
 

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 class BrokerLayersTest {
   private static final String BROKER = "io.relais.broker";
 
-  /// The other packages below [#BROKER] must use none of these layers.
+  /// For each layer, the layers that it may use. The other packages below [#BROKER] must not use
+  /// any of these layers.
   private static final Map<String, String> MAY_USE =
       Map.of(
           "loop", "",
@@ -35,7 +36,8 @@ class BrokerLayersTest {
           "connection", "loop client routing forwarding events outbound inbound session",
           "administration", "loop session connection");
 
-  /// The layers may use these types, which cannot leave the top package.
+  /// The types in the top package that the layers may use. These types cannot be moved to another
+  /// package.
   private static final Set<String> SHARED_TYPES =
       Set.of(
           // Promised types, see docs/frozen-types.md.
@@ -49,9 +51,9 @@ class BrokerLayersTest {
           "SharedPolicy",
           "SubscriptionIdentifiers",
           "Tap",
-          // A value in BrokerSettings.
+          // The type of a setting in BrokerSettings.
           "MaintenanceReasonCodes",
-          // The name of a service file, which the builds of fat jars may list.
+          // This type's name is also the name of a service file, which fat jar builds may list.
           "MessageCopier");
 
   static final DescribedPredicate<JavaClass> IN_A_LAYER =

@@ -33,10 +33,10 @@ import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Conventions of CONTRIBUTING.md that hold for every class.
+/// Checks the conventions in CONTRIBUTING.md that apply to every class.
 @Tag("repository")
 class ConventionsTest {
-  /// What scripts start, and what libraries find as services.
+  /// The classes that scripts start, or that libraries load as services.
   private static final List<String> ENTRY_POINTS =
       List.of(
           "io.relais.cli.Main",
@@ -149,7 +149,8 @@ class ConventionsTest {
         .isEmpty();
   }
 
-  /// Reads the class file, because ArchUnit does not see constants that the compiler has copied.
+  /// Returns the product classes that `type` refers to. Reads the class file, because ArchUnit does
+  /// not see constants that the compiler has inlined.
   private static List<JavaClass> mentionedBy(JavaClass type) throws IOException {
     String file = "/" + type.getName().replace('.', '/') + ".class";
     try (InputStream in = ConventionsTest.class.getResourceAsStream(file)) {
@@ -180,7 +181,7 @@ class ConventionsTest {
   void logs_go_through_slf4j() {
     noClasses()
         .that()
-        .doNotHaveSimpleName("StderrLog") // it silences a library
+        .doNotHaveSimpleName("StderrLog") // StderrLog uses it to silence libraries
         .should(USE_JAVA_UTIL_LOGGING)
         .check(Product.CLASSES);
   }

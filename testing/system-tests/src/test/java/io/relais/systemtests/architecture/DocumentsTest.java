@@ -26,13 +26,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Documents grow stale where nothing reads them: what they quote and link must exist.
+/// Checks that the names and links in the documentation exist, because unchecked documents go
+/// stale.
 @Tag("repository")
 class DocumentsTest {
   private static final Pattern FENCE = Pattern.compile("(?ms)^```.*?^```");
   private static final Pattern SPAN = Pattern.compile("`([^`\n]+)`");
 
-  /// `Type` or `Type.member`; words in capitals alone are packets and constants.
+  /// Matches `Type` or `Type.member`. All-uppercase words do not match, because they are packet
+  /// names or constants.
   private static final Pattern NAME =
       Pattern.compile("([A-Z]\\w*[a-z]\\w*)((?:\\.[A-Za-z_]\\w*)*)(?:\\(\\))?");
 
@@ -89,10 +91,11 @@ class DocumentsTest {
     assertThat(unknown).as("names in %s that no class has", document).isEmpty();
   }
 
-  /// Types of others that the program uses.
+  /// The simple names of the types that the program depends on, including JDK and library types.
   private static final Set<String> FOREIGN = foreign();
 
-  /// Files of all modules, for what is no part of the program: tests and their tools.
+  /// The source file names of all modules. They are used to find types that are not part of the
+  /// program, such as tests and test tools.
   private static final Set<String> SOURCES = sources();
 
   private static boolean exists(String type, String members) {
@@ -166,7 +169,7 @@ class DocumentsTest {
     assertThat(broken).as("links of %s that lead nowhere", document).isEmpty();
   }
 
-  /// As GitHub makes them.
+  /// Returns the anchors of the page's headings, as GitHub generates them.
   private static List<String> anchors(Path page) throws IOException {
     return HEADING
         .matcher(FENCE.matcher(Files.readString(page)).replaceAll(""))
@@ -198,7 +201,8 @@ class DocumentsTest {
     return document.startsWith("docs/decisions") && !document.endsWith("README.md");
   }
 
-  /// Examples may have dates, and the conformance page says what the standards say.
+  /// Skips code examples, which may contain dates, and the rows of the conformance page, which
+  /// quote the standards.
   @ParameterizedTest
   @MethodSource("documents")
   void no_page_keeps_a_diary(Path document) throws IOException {

@@ -69,7 +69,7 @@ class LayersTest {
               "io.relais.node",
               "extension tenant declared feature secrets settings listener authentication store"
                   + " configuration context builtin",
-              // The name of a service file, which the builds of fat jars may list.
+              // This type's name is also the name of a service file, which fat jar builds may list.
               "FeatureFactory"),
           new Stack("io.relais.plugins.history", "duckdb table summary retention write file query"),
           new Stack(

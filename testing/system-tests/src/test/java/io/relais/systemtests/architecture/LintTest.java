@@ -25,9 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// ESLint checks TypeScript and JavaScript, Prettier checks the layout of TypeScript, flake8 checks
-/// Python, and shellcheck checks shell scripts: every file that is not listed as exempt. With
-/// `-Drelais.write=true`, Prettier formats its files.
+/// Lints every file that is not listed as exempt. ESLint checks TypeScript and JavaScript, Prettier
+/// checks the formatting of TypeScript, flake8 checks Python, and shellcheck checks shell scripts.
+/// With `-Drelais.write=true`, Prettier reformats its files.
 @Tag("lint")
 class LintTest {
   private static final Pattern SCRIPT = Pattern.compile(".*\\.([cm]?[jt]s|[jt]sx)");
@@ -85,7 +85,7 @@ class LintTest {
     assertThat(old).hasContent(untidy);
   }
 
-  /// What the linters say about the files below a folder.
+  /// Returns the linters' findings for the files below `root`.
   ///
   /// @param formats whether Prettier rewrites files instead of reporting them
   private static String findings(Path root, boolean formats) throws IOException {

@@ -17,8 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The wrapper verifies the Maven that it downloads, also on a machine without `unzip`. The
-/// original script fails there, so these tests notice if an update replaces our version of it.
+/// Checks that the Maven wrapper verifies its download, even on a machine without `unzip`. The
+/// upstream script fails on such a machine, so these tests fail if an update replaces our modified
+/// script.
 @Tag("repository")
 class MavenWrapperTest {
   private static final String PROPERTIES = ".mvn/wrapper/maven-wrapper.properties";

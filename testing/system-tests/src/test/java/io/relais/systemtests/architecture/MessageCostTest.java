@@ -43,10 +43,10 @@ class MessageCostTest {
   private static final int TCP_INFO = 11;
   private static final int DATA_SEGMENTS_OUT_OFFSET = 156;
 
-  /// Tells the threads of this broker from those of other tests.
+  /// Distinguishes the threads of this broker from the threads of other tests.
   private final ThreadGroup threads = new ThreadGroup("measured");
 
-  /// Tracing samples messages by time, so it is at its minimum.
+  /// Tracing is set to its minimum, because it samples messages by time.
   @RegisterExtension
   private final EmbeddedRelais relais =
       CompletableFuture.supplyAsync(
@@ -67,7 +67,7 @@ class MessageCostTest {
     PERSISTENT_SESSION
   }
 
-  /// A batch is what the publisher writes at once.
+  /// A batch is the group of messages that the publisher sends in one write.
   @ParameterizedTest
   @CsvSource({
     // load, QoS, messages per batch, bytes per delivery, writes per batch
@@ -90,7 +90,8 @@ class MessageCostTest {
     MqttSocket publisher = relais.clients().connected(MQTT_5);
     List<Socket> sockets = socketsOfBroker();
 
-    // The first rounds load classes and fill caches, and a timer can run in any round.
+    // Take the minimum of all rounds: the first rounds load classes and fill caches, and a timer
+    // can run in any round.
     long bytes = Long.MAX_VALUE;
     long writes = Long.MAX_VALUE;
     for (int round = 0; round < ROUNDS; round++) {
@@ -111,7 +112,8 @@ class MessageCostTest {
         .isLessThanOrEqualTo(bytesMax);
   }
 
-  /// A client with a Receive Maximum is not paced, so its window does not depend on time.
+  /// Connects a subscriber with a Receive Maximum. Such a client is not paced, so its in-flight
+  /// window does not depend on timing.
   private MqttSocket subscriber(Load load) {
     return relais
         .clients()
@@ -169,11 +171,12 @@ class MessageCostTest {
       boolean isOfBroker = socket.isTcpNoDelay() && relais.tcp().equals(socket.localAddress());
       return isOfBroker ? Optional.of(socket) : Optional.empty();
     } catch (IOException | ChannelException _) {
-      return Optional.empty(); // another kind of file, or one that has been closed
+      return Optional.empty(); // the descriptor is not a TCP socket, or has been closed
     }
   }
 
-  /// With `TCP_NODELAY` on loopback, each small write is one segment.
+  /// Counts socket writes as TCP segments. With `TCP_NODELAY` on loopback, each small write is one
+  /// segment.
   private static long writes(List<Socket> sockets) throws IOException {
     long segments = 0;
     for (Socket socket : sockets) {

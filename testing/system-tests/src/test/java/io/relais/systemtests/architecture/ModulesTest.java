@@ -33,10 +33,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Which module may know which: the table of ARCHITECTURE.md.
+/// Checks the allowed dependencies between modules, which follow the table in ARCHITECTURE.md.
 @Tag("repository")
 class ModulesTest {
-  /// The package `server.config` is in the module `node`. Released programs know it by this name.
+  /// The kernel's packages. `server.config` is in the `node` module, and keeps its name because
+  /// programs written for earlier releases use it.
   private static final String[] KERNEL = {
     "protocol",
     "formats",
@@ -53,7 +54,8 @@ class ModulesTest {
     "server.config"
   };
 
-  /// They are in the modules of their subtypes, under the names that released programs know.
+  /// Supertypes that are in the modules of their subtypes, but keep the names that programs written
+  /// for earlier releases use.
   private static final DescribedPredicate<HasName> RELEASED_SUPERTYPES =
       name(BridgeConfiguration.class.getName()).or(name(HistoryConfiguration.class.getName()));
 
@@ -319,7 +321,7 @@ class ModulesTest {
             .and()
             .resideOutsideOfPackages("io.relais.cluster.log", "io.relais.cluster.peer")
             .and()
-            .haveSimpleNameNotStartingWith("Cluster") // these find the other nodes
+            .haveSimpleNameNotStartingWith("Cluster") // these classes locate the other nodes
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.netty..", "java.net..", "org.apache.ratis..");

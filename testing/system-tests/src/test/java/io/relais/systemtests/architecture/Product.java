@@ -8,15 +8,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What the program consists of: the classes of its modules, without those of tests, and the source
-/// tree that they came from.
+/// The classes of all product modules, without test classes, and the source tree that they were
+/// built from.
 ///
-/// Owner: immutable; imported once, since that takes most of the time of these tests.
+/// Owner: immutable. The classes are imported only once, because the import takes most of the time
+/// of these tests.
 final class Product {
   static final JavaClasses CLASSES =
       new ClassFileImporter().withImportOption(Product::isProgram).importPackages("io.relais");
 
-  /// Maven runs the tests of a module in its folder.
+  /// The root of the repository. Maven runs a module's tests in the module's directory.
   static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
   static {
@@ -28,14 +29,14 @@ final class Product {
 
   private Product() {}
 
-  /// The listed exceptions to a rule, without the comments that explain them.
+  /// Reads the exceptions to a rule from `file`, skipping comments and empty lines.
   static List<String> exceptions(String file) throws IOException {
     return Files.readAllLines(Path.of("src/test/resources", file)).stream()
         .filter(line -> !line.isEmpty() && !line.startsWith("#"))
         .toList();
   }
 
-  /// Not the tools for tests and measurements, nor the test classes that modules share.
+  /// Excludes the test and benchmark tools, and the test classes that modules share.
   private static boolean isProgram(Location location) {
     return !location.contains("/io/relais/testkit/")
         && !location.contains("/io/relais/lab/")

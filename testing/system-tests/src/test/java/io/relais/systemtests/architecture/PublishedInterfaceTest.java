@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Anybody can write a sink as good as the built-in ones.
+/// Checks that built-in sinks use only the published interface, so that third parties can write
+/// equally capable sinks.
 @Tag("repository")
 class PublishedInterfaceTest {
   private static final Pattern CLASS_NAME = Pattern.compile("io/relais/[\\w/$]+");
@@ -32,7 +33,8 @@ class PublishedInterfaceTest {
     String plugin = settings.getPackageName() + ".";
     Set<String> used = new TreeSet<>();
     collect(settings.getName(), plugin, used);
-    // It names the cluster format that brought a key. Keys of other plugins need no such mark.
+    // This annotation names the cluster format that introduced a setting. The settings of
+    // third-party plugins do not need it.
     used.remove(NewKey.class.getName());
 
     assertThat(used)
@@ -53,7 +55,8 @@ class PublishedInterfaceTest {
         .check(Product.CLASSES);
   }
 
-  /// Reads class files, because ArchUnit does not see constants that the compiler has copied.
+  /// Adds `name` and the classes that it uses to `used`, following references within the plugin.
+  /// Reads class files, because ArchUnit does not see constants that the compiler has inlined.
   private void collect(String name, String plugin, Set<String> used) throws IOException {
     if (!used.add(name) || !name.startsWith(plugin)) {
       return;

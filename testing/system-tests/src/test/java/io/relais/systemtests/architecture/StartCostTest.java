@@ -11,12 +11,13 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Counts the classes that a node loads until it is ready, because its start time grows with them.
+/// Counts the classes that a node loads before it is ready, because its startup time grows with
+/// that number.
 class StartCostTest {
-  /// Without those of the JDK and lambdas, which differ between versions of Java.
+  /// The limit excludes JDK classes and lambdas, whose number differs between Java versions.
   private static final int CLASSES_MAX = 2_100;
 
-  /// Loaded right after the node has printed that it is ready.
+  /// The class that is loaded right after the node prints that it is ready.
   private static final String FIRST_WHEN_READY = "io.relais.cli.Systemd";
 
   @Test
@@ -27,7 +28,7 @@ class StartCostTest {
     try (var node =
         RelaisProcess.start(
             Map.of("_JAVA_OPTIONS", options), "store=disk", "data=" + folder.resolve("data"))) {
-      node.process().kill(); // an orderly stop would load more
+      node.process().kill(); // a graceful shutdown would load more classes
     }
 
     List<String> classes =

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /// `static-state.txt` lists and explains the exceptions.
 @Tag("repository")
 class StaticStateTest {
-  /// Library types that are immutable, or whose state passes no data between their users.
+  /// Library types that are immutable, or whose state cannot pass data from one caller to another.
   private static final Pattern CONSTANT_TYPE =
       Pattern.compile(
           "java\\.lang\\.(Object|String|Class|Boolean|Character|Byte|Short|Integer|Long|Float|Double)"

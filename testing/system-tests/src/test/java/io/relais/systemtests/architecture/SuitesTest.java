@@ -19,10 +19,11 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Every test of every module runs in exactly one suite, and a workflow runs every suite.
+/// Checks that every test of every module runs in exactly one suite, and that a CI workflow runs
+/// every suite.
 ///
-/// The tests are read as formatted source code, because this module does not depend on the test
-/// classes of the others.
+/// The check parses the formatted source code of the tests, because this module does not depend on
+/// the test classes of other modules.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("repository")
 class SuitesTest {
@@ -31,7 +32,8 @@ class SuitesTest {
   /// The suite for the slow tests of all other modules.
   private static final String MODULES = "modules";
 
-  /// The only tag that a method may have in addition to the tag of its class, which it overrides.
+  /// The only tag that a method may have if its class is tagged too. It overrides the tag of the
+  /// class.
   private static final String RELEASE = "release";
 
   /// Classes with test methods that no suite runs directly. The fuzz tests inherit from
@@ -46,14 +48,14 @@ class SuitesTest {
   private static final Pattern METHOD_TAG_NOT_RELEASE =
       Pattern.compile("(?m)^  @Tag\\((?!\"" + RELEASE + "\")");
 
-  /// Two tags with no body of a method or class between them.
+  /// Matches two tags with no method body or class body between them.
   private static final Pattern TAGGED_TWICE =
       Pattern.compile("(?m)^  @Tag\\(.*\\n(?:.*[^{\\n]\\n)*  @Tag\\(");
 
-  /// The name and the needs of each slow suite.
+  /// The programs that each slow suite needs, by suite name.
   private final Map<String, List<String>> suites = new TreeMap<>();
 
-  /// The text of each source file of tests, by its path in the repository.
+  /// The contents of each test source file, by its path in the repository.
   private final Map<String, String> sources = new TreeMap<>();
 
   SuitesTest() throws IOException {

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Logic gets its clock from its creator. The lists in `system-clock` only shrink.
+/// Checks that classes are given their clock instead of using the system clock. The lists of
+/// exceptions in `system-clock` may only shrink.
 @Tag("repository")
 class SystemClockTest {
   private static final Pattern READING =

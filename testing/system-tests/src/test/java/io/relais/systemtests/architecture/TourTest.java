@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the `sh` blocks of the README and of the tour, in their order. A command whose comment says
-/// "Ctrl-C" keeps running beside the later ones.
+/// Runs the `sh` blocks of the README and of the tour, in order. A command whose comment says
+/// "Ctrl-C" keeps running in the background during later commands.
 @ExtendWith(UsualPorts.class)
 @Tag("tools")
 class TourTest {
@@ -35,7 +35,7 @@ class TourTest {
   private static final String PASSWORD = "a password of the tour";
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\n(.*?)^```");
 
-  /// A command goes on in the lines that are indented.
+  /// Matches one command, including its indented continuation lines.
   private static final Pattern COMMAND = Pattern.compile("(?m)^\\S.*(\n +.*)*");
 
   private final Map<String, ServerProcess> running = new LinkedHashMap<>();
@@ -45,7 +45,8 @@ class TourTest {
 
   @TempDir private Path folder;
 
-  /// Runs this build instead of making another. Of `./relais test`, only the options are checked.
+  /// Writes a `relais` launcher that runs the current build instead of building again. For
+  /// `./relais test`, the launcher only checks the options.
   @BeforeEach
   void writeLauncher() throws IOException {
     String script =
@@ -85,7 +86,7 @@ class TourTest {
     assertThat(outputOf("./relais ctl explain")).contains("plant/#");
     assertThat(outputOf("curl")).contains("relais_publish_received_total");
     assertThat(outputOf("./relais config check")).contains("OK");
-    // The history has a value a moment after its acknowledgement.
+    // A value appears in the history shortly after it is acknowledged.
     await()
         .pollInSameThread()
         .atMost(TIMEOUT)
@@ -128,7 +129,8 @@ class TourTest {
                     .contains("relais_subscriptions_made_total 1"));
   }
 
-  /// Without a terminal, passwords come from the environment.
+  /// Runs a command to completion and returns its output. Removes `-P -`, because there is no
+  /// terminal and passwords come from the environment.
   private String finish(String command) {
     try (ServerProcess process = start(command.replace(" -P - ", " "))) {
       int code = process.awaitEnd(TIMEOUT);

@@ -1,4 +1,4 @@
-/// The rules of CONTRIBUTING.md that a test can hold, and the names that documents quote.
+/// Tests that enforce rules from CONTRIBUTING.md and check the names quoted in the documentation.
 @NullMarked
 package io.relais.systemtests.architecture;
 

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Each scenario for a second at a low rate: what it says it did, it did.
+/// Runs each benchmark scenario for one second at a low rate, and checks that the report matches
+/// what happened.
 @Tag("tools")
 class BenchTest {
   private static final EmbeddedRelais relais = EmbeddedRelais.start();

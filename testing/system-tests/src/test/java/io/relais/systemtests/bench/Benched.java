@@ -46,7 +46,7 @@ record Benched(int code, JsonNode report) {
     return Objects.requireNonNull(report.get(name), () -> name + " is not in " + report);
   }
 
-  /// Everything that may go wrong did not.
+  /// Asserts that the report shows no errors of any kind, and that the exit code is 0.
   Benched isClean() {
     for (String name :
         List.of(

@@ -21,11 +21,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// A server of MQTT 3.1.1 that acknowledges all and passes everything to everybody, but for what it
-/// is told to do wrong: of every ten messages it passes the fourth not at all, the seventh twice,
-/// and the tenth before the ninth.
+/// An MQTT 3.1.1 server that acknowledges every message and forwards it to all subscribers, with
+/// deliberate faults. Of every ten messages, it drops the fourth, duplicates the seventh, and sends
+/// the tenth before the ninth.
 ///
-/// Owner: a thread for each connection; subscribers are written to under the lock.
+/// Owner: one thread per connection. Writes to subscribers hold this object's lock.
 final class UnreliableServer implements AutoCloseable {
   private static final ProtocolVersion V = ProtocolVersion.MQTT_3_1_1;
 
@@ -68,7 +68,7 @@ final class UnreliableServer implements AutoCloseable {
         onPacket(socket, packet);
       }
     } catch (IOException e) {
-      // The client is gone, as clients may.
+      // The client has disconnected, which is not an error.
       synchronized (this) {
         subscribers.remove(socket);
       }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What a server does wrong, the report says, to the message.
+/// Checks that the report counts exactly the messages that a faulty server mishandles.
 @Tag("tools")
 class WrongServerTest {
   @ParameterizedTest
@@ -20,7 +20,7 @@ class WrongServerTest {
               server.address(),
               ("fan-out --subscribers 3 --rate 100 --duration 1s -q " + qos).split(" ", -1));
 
-      // Ten times in a hundred messages, for each of the three.
+      // Each fault hits 10 of the 100 messages, for each of the 3 subscribers.
       result.endsWith(code).has("sent", 100).has("expected", 300).has("received", 270);
       result.has("lost", 30).has("duplicates", 30).has("reordered", 30).has("foreign", 0);
     }

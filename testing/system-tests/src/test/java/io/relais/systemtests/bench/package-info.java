@@ -1,4 +1,4 @@
-/// The load generator `relais bench` against a node, and against a server that does wrong.
+/// Tests of the load generator `relais bench`, against a node and against a faulty server.
 @NullMarked
 package io.relais.systemtests.bench;
 

@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// A process of Relais or mosquitto that listens on every transport, stores its data on disk, and
-/// lets anonymous clients in.
+/// A Relais or mosquitto process that listens on every transport, stores its data on disk, and
+/// accepts anonymous clients.
 ///
-/// Owner: any thread may connect, and one may restart or close the broker.
+/// Owner: any thread may connect, but only one thread may restart or close the broker.
 final class Broker implements BrokerUnderTest {
   private final Listeners listeners;
   private final Supplier<ServerProcess> launcher;
@@ -31,8 +31,8 @@ final class Broker implements BrokerUnderTest {
     process.awaitReady();
   }
 
-  /// @param directory is created
-  /// @param settings each `name=value`, as for `--set`
+  /// @param directory the directory for the broker's files, which is created if needed
+  /// @param settings settings in the form `name=value`, as for `--set`
   static Broker relais(Path directory, String... settings) {
     var listeners = Listeners.onFreePorts(Certificates.make(directory));
     List<String> all = new ArrayList<>(listeners.relaisSettings());
@@ -42,10 +42,10 @@ final class Broker implements BrokerUnderTest {
         listeners, () -> RelaisProcess.launch(Map.of(), all.toArray(String[]::new)).process());
   }
 
-  /// Debian's mosquitto, with the limits that Relais has by default.
+  /// Starts Debian's mosquitto, configured with the default limits of Relais.
   ///
-  /// @param directory is created
-  /// @param settings lines of `mosquitto.conf`
+  /// @param directory the directory for the broker's files, which is created if needed
+  /// @param settings extra lines for `mosquitto.conf`
   static Broker mosquitto(Path directory, String... settings) {
     var listeners = Listeners.onFreePorts(Certificates.make(directory));
     List<String> lines = new ArrayList<>(List.of(settings));

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.ToIntFunction;
 
-/// A TCP forwarder between clients and a broker on the loopback address. A test can cut it: both
-/// ends then see a reset, and it accepts no further connections.
+/// A TCP forwarder between clients and a broker on the loopback address. When a test cuts the
+/// cable, both ends see a reset, and no further connections are accepted.
 ///
-/// Owner: the test's thread; virtual threads carry the bytes. The list of sockets is guarded by
-/// itself.
+/// Owner: the test's thread; virtual threads copy the bytes. The socket list is guarded by its own
+/// monitor.
 final class Cable implements AutoCloseable {
   private final ServerSocket listener;
   private final ToIntFunction<Cable> brokerPort;
@@ -40,7 +40,7 @@ final class Cable implements AutoCloseable {
     return listener.getLocalPort();
   }
 
-  /// How many connections it has tried to forward.
+  /// Returns the number of connections that this cable has tried to forward.
   int connections() {
     return connections.get();
   }
@@ -70,7 +70,7 @@ final class Cable implements AutoCloseable {
       broker.setTcpNoDelay(true);
       client.setTcpNoDelay(true);
     } catch (IOException e) {
-      client.close(); // That is how a load balancer reports a broker that is down.
+      client.close(); // A load balancer does the same when the broker is down.
       return;
     }
     Thread.ofVirtual().start(() -> carry(client, broker));
@@ -82,7 +82,7 @@ final class Cable implements AutoCloseable {
         OutputStream out = to.getOutputStream()) {
       in.transferTo(out);
     } catch (IOException e) {
-      // One side has ended, and closing the streams passes that on to the other.
+      // One side has closed. Closing the streams closes the other side too.
       return;
     }
   }
@@ -91,11 +91,12 @@ final class Cable implements AutoCloseable {
     try (socket) {
       socket.setSoLinger(true, 0);
     } catch (SocketException e) {
-      // Resetting one end makes its carrier close the other, which can happen at any moment.
+      // The socket may already be closed: resetting one end makes its copying thread close the
+      // other end.
     }
   }
 
-  /// Resets all connections, and takes no new ones.
+  /// Resets all connections, and stops accepting new connections.
   void cut() {
     try {
       listener.close();

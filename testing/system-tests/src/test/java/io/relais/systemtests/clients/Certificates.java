@@ -9,9 +9,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import javax.security.auth.x500.X500Principal;
 
-/// An authority of this run and a certificate for the loopback, as PEM files.
+/// The PEM files of a newly generated CA, and of a server certificate and key for the loopback
+/// address.
 public record Certificates(Path authority, Path certificate, Path key) {
-  /// Makes them in this directory.
+  /// Generates the files in `directory`.
   public static Certificates make(Path directory) {
     Path folder = directory.toAbsolutePath();
     var files =

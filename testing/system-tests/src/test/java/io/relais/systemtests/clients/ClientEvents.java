@@ -7,13 +7,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that a library has told its application about one client.
+/// The events that a client library has reported to its application for one client.
 ///
-/// Owner: the library's threads report, and the test's thread waits. All state is guarded by this
-/// object. Limits: keeps the first 20 problems.
+/// Owner: the library's threads report events, and the test's thread waits for them. All state is
+/// guarded by this object. Limits: keeps the first 20 problems.
 final class ClientEvents {
-  /// A client is stalled if nothing happens for this long. It is a third of the keep-alive interval
-  /// of all libraries, so a ping cannot hide a stall.
+  /// A client counts as stalled if nothing happens for this long. The timeout is a third of the
+  /// keep-alive interval that all libraries use, so a ping cannot hide a stall.
   static final Duration STALL_TIMEOUT = Duration.ofSeconds(20);
 
   private static final int PROBLEMS_MAX = 20;
@@ -44,7 +44,7 @@ final class ClientEvents {
     onError("disconnected: " + reason);
   }
 
-  /// @param code of the CONNACK
+  /// @param code the reason code in the CONNACK
   synchronized void onRefused(int code) {
     refusalCode = code;
     onError("refused with code 0x%02X".formatted(code));
@@ -62,7 +62,7 @@ final class ClientEvents {
     notifyAll();
   }
 
-  /// The library has finished one publish, including its acknowledgements.
+  /// Records that the library has completed one publish, including its acknowledgements.
   synchronized void onPublished() {
     published++;
     notifyAll();
@@ -78,7 +78,7 @@ final class ClientEvents {
     notifyAll();
   }
 
-  /// Runs the action on a thread of the library after each further CONNACK.
+  /// Sets an action that runs on one of the library's threads after each subsequent CONNACK.
   synchronized void afterReconnect(Runnable action) {
     reconnectAction = action;
   }

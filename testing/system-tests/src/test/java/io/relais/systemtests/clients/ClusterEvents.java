@@ -33,7 +33,7 @@ final class ClusterEvents {
   private final Certificates certificates = Certificates.make(cluster.home());
   private final Map<String, Listeners> listeners = new HashMap<>();
 
-  /// Starts the nodes that are not running: all at first, and n1 after a fail-over.
+  /// Starts the nodes that are not running: all nodes on the first call, and n1 after a failover.
   private void startMissingNodes() {
     for (String name : NODES) {
       if (!listeners.containsKey(name) || !cluster.node(name).process().isAlive()) {
@@ -52,7 +52,8 @@ final class ClusterEvents {
                     .allSatisfy((_, state) -> assertThat(state).isEqualTo("ready")));
   }
 
-  /// A health check takes time, so every client first reaches the draining node once more.
+  /// Drains n1. A real load balancer's health check takes time, so every client first reconnects to
+  /// the draining node once.
   Map<ConnectOptions, Observation> drain(List<Setup> setups) {
     Map<ConnectOptions, Observation> observations =
         observe(
@@ -69,7 +70,8 @@ final class ClusterEvents {
     return observations;
   }
 
-  /// Relais chooses which clients to move, about two thirds of them.
+  /// Rebalances the cluster. Relais chooses which clients to move, and moves about two thirds of
+  /// them.
   Map<ConnectOptions, Observation> rebalance(List<Setup> setups) {
     return observe(
         setups,
@@ -92,7 +94,8 @@ final class ClusterEvents {
         });
   }
 
-  /// An election stops the rebalancing. A busy machine can cause one, so it is then started again.
+  /// Restarts the rebalancing if a leader election has stopped it, which can happen on a busy
+  /// machine.
   private void assertRebalancingHasEnded() {
     Api.Answer status = api().get(REBALANCE).is(200);
     if (status.get("problem").toString().contains("leader")) {
@@ -101,8 +104,8 @@ final class ClusterEvents {
     assertThat(status.get("running").asBoolean()).as("rebalancing still runs").isFalse();
   }
 
-  /// Kills the node. Libraries that take a list of servers also run with the addresses of all nodes
-  /// instead of the load balancer.
+  /// Kills n1. Libraries that accept a list of servers are also tested with the addresses of all
+  /// nodes instead of the load balancer.
   Map<ConnectOptions, Observation> failOver(List<Setup> setups) {
     return observe(
         setups,
@@ -157,7 +160,7 @@ final class ClusterEvents {
         options -> options);
   }
 
-  /// A request can fail while the nodes elect a leader.
+  /// Retries `request`, because it can fail while the nodes elect a leader.
   private static void retry(Runnable request) {
     await()
         .pollInSameThread()

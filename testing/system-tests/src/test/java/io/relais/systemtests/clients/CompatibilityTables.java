@@ -30,7 +30,8 @@ final class CompatibilityTables {
         scenarios());
   }
 
-  /// Another release of Debian has other versions, which does not make the page wrong.
+  /// Removes the versions of Debian packages. They differ between Debian releases, which should not
+  /// make the page count as outdated.
   static String withoutDebianVersions(String page) {
     return DEBIAN_VERSION.matcher(page).replaceAll(DEBIAN);
   }

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// Runs real client libraries through the same scenarios against Relais and mosquitto.
 ///
-/// To run some scenarios, name the first test method and add `-Drelais.scenarios=BURST,DRAIN`.
+/// To run only some scenarios, select the first test method and add
+/// `-Drelais.scenarios=BURST,DRAIN`.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("clients")
 class CompatibilityTest {

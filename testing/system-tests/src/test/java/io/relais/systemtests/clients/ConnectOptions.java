@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that a driver sets on its library, apart from automatic reconnect.
+/// The options that a driver sets on its library, apart from automatic reconnect.
 ///
-/// @param ports on the loopback address. Only Paho Java, MQTT.js and HiveMQ's client take several
+/// @param ports the broker's ports on the loopback address. Only Paho Java, MQTT.js and HiveMQ's
+///   client accept more than one
 /// @param caFile the certificate to trust, as a PEM file
 /// @param manualAcknowledgement whether messages stay unacknowledged until
-///   [Driver#acknowledgeOldest]
+///   [Driver#acknowledgeOldest] is called
 record ConnectOptions(
     Setup setup,
     List<Integer> ports,
@@ -57,12 +58,12 @@ record ConnectOptions(
         setup, ports, caFile, clientId, manualAcknowledgement, will, new Login(username, password));
   }
 
-  /// 0 for a clean session.
+  /// Returns the session expiry in seconds, or 0 for a clean session.
   long sessionExpirySeconds() {
     return setup.persistent() ? SESSION_EXPIRY_SECONDS : 0;
   }
 
-  /// The addresses in the notation of Paho Java.
+  /// Returns the server URIs in the format that Paho Java uses.
   String[] uris() {
     Transport transport = setup.transport();
     String path = transport.webSocket() ? "/mqtt" : "";

@@ -14,7 +14,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A certificate with an empty Ed25519 key, on which the JDK throws an unchecked exception.
+/// Tests the error messages for a certificate with an empty Ed25519 key, which makes the JDK throw
+/// an unchecked exception.
 class DamagedCertificateTest {
   private final Path folder;
   private final Path file;

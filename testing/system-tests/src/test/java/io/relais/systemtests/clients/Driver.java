@@ -2,8 +2,8 @@ package io.relais.systemtests.clients;
 
 import java.util.List;
 
-/// Calls one library for one client. A driver starts to connect when it is created, and reports all
-/// results to its [ClientEvents]. [RealClient] does the waiting.
+/// Operates one client through one library. A driver starts to connect when it is created, and
+/// reports all results to its [ClientEvents]. [RealClient] waits for these results.
 ///
 /// Owner: any thread.
 interface Driver {
@@ -12,7 +12,7 @@ interface Driver {
   /// Publishes in a loop, as fast as the library accepts the messages.
   void publish(String topic, int qos, boolean retain, List<byte[]> payloads);
 
-  /// Acknowledges the oldest message that is unacknowledged. It needs manual acknowledgement.
+  /// Acknowledges the oldest unacknowledged message. Manual acknowledgement must be enabled.
   default void acknowledgeOldest() {
     throw new UnsupportedOperationException("this library has no manual acknowledgement");
   }

@@ -13,11 +13,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
-/// A program that drives a library in another language. It ends with this JVM at the latest. With
-/// `--version`, it only prints the version of its library.
+/// A process that drives a library written in another language. It exits with this JVM at the
+/// latest. With `--version`, it only prints the version of its library.
 ///
-/// Commands and events are lines of fields that are separated by tabs. The first field is a handle
-/// that identifies the client. Payloads are hexadecimal, except for that of the will.
+/// Each command and each event is one line of tab-separated fields. The first field is a handle
+/// that identifies the client. Payloads are hexadecimal, except for the will's payload.
 ///
 /// | command | events |
 /// |---|---|
@@ -34,7 +34,7 @@ final class DriverProcess {
   private final Process process;
   private final Map<String, ClientEvents> clients = new ConcurrentHashMap<>();
 
-  /// Writing blocks while a library is stuck, which must not block the test.
+  /// Writes commands on a separate thread, because a write blocks while the library is stuck.
   private final ExecutorService writer =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory());
 
@@ -46,7 +46,8 @@ final class DriverProcess {
     }
     // A driver whose library is stuck does not notice the end of its input.
     Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
-    // Reading the pipe of a process would block the carrier of a virtual thread.
+    // Use platform threads, because reading a process's pipe would block a virtual thread's
+    // carrier.
     Thread.ofPlatform().daemon().start(this::readEvents);
     Thread.ofPlatform().daemon().start(this::readErrors);
   }
@@ -134,7 +135,8 @@ final class DriverProcess {
     }
   }
 
-  /// Standard error does not say which client a line is about, so it goes to the log of the tests.
+  /// Copies the driver's standard error to the test log, because its lines do not identify a
+  /// client.
   private void readErrors() {
     process.errorReader(UTF_8).lines().forEach(System.err::println);
   }

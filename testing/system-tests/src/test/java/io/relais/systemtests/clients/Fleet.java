@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// Subscribers of all libraries that go through a restart or a cluster event together, while
-/// numbered messages are published to them.
+/// A group of subscribers from all libraries that go through a restart or a cluster event together,
+/// while the test publishes numbered messages to them.
 ///
 /// Owner: the test's thread.
 final class Fleet implements AutoCloseable {
-  /// Most libraries double their delay after each attempt, so this allows six attempts.
+  /// Long enough for six attempts, given that most libraries double their delay after each attempt.
   static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(75);
 
   private static final int THREADS = 8;
@@ -26,7 +26,7 @@ final class Fleet implements AutoCloseable {
   private int published;
   private int connectionsRequired = 1;
 
-  /// @param publishers connects a raw client to a broker that is serving
+  /// @param publishers creates a raw client that is connected to a running broker
   Fleet(List<ConnectOptions> members, Supplier<MqttSocket> publishers) {
     this.members = members;
     this.publishers = publishers;
@@ -58,20 +58,21 @@ final class Fleet implements AutoCloseable {
     }
   }
 
-  /// Declares that the event has ended every connection.
+  /// Declares that the event has closed every connection, so every client must reconnect.
   void requireReconnect() {
     connectionsRequired = 2;
   }
 
-  /// How many clients have lost their first connection.
+  /// Returns the number of clients that have lost their first connection.
   long interruptedClients() {
     return clients.values().stream()
         .filter(client -> !Observation.ofConnection(client).isCorrect())
         .count();
   }
 
-  /// Waits for the clients to come back, and checks what each has received. A client with a clean
-  /// session misses what is published before it subscribes again, so publishing continues.
+  /// Waits for the clients to reconnect, and checks what each has received. Keeps publishing
+  /// meanwhile, because a client with a clean session misses messages until it has subscribed
+  /// again.
   Map<ConnectOptions, Observation> observeRecovery() {
     int firstAfterEvent = published;
     Polling.until(

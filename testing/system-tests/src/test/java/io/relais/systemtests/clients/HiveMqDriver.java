@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 ///
 /// Owner: any thread.
 final class HiveMqDriver implements Driver {
-  /// The calls that differ between the two versions.
+  /// The library calls that differ between MQTT 3.1.1 and MQTT 5.
   private interface Client {
     CompletableFuture<?> connect();
 
@@ -112,7 +112,8 @@ final class HiveMqDriver implements Driver {
   @Override
   public void close() {
     isClosed = true;
-    // It fails if the client is not connected, which closes the client just as well.
+    // disconnect() fails if the client is not connected, but the client counts as closed either
+    // way.
     var _ = client.disconnect().whenComplete((_, _) -> events.onClosed());
   }
 

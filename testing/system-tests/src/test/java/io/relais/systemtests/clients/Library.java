@@ -33,7 +33,8 @@ enum Library {
         : List.of(Transport.values());
   }
 
-  /// The versions of the others are set in the POM and in `package.json`.
+  /// Whether the library is a Debian package. The versions of the other libraries are set in the
+  /// POM and in `package.json`.
   boolean isFromDebian() {
     return this != PAHO_JAVA && this != MQTT_JS && this != HIVEMQ;
   }

@@ -8,7 +8,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/// A loopback port for each transport, and the certificates of the secure ones.
+/// A loopback port for each transport, and the certificates for the TLS transports.
 record Listeners(Map<Transport, Integer> ports, Certificates certificates) {
   static Listeners onFreePorts(Certificates certificates) {
     Map<Transport, Integer> ports = new EnumMap<>(Transport.class);
@@ -43,7 +43,8 @@ record Listeners(Map<Transport, Integer> ports, Certificates certificates) {
       lines.add("listener " + port(transport) + " " + ConnectOptions.HOST);
       if (transport.webSocket()) {
         lines.add("protocol websockets");
-        lines.add("socket_domain ipv4"); // Otherwise it ignores the address, and listens on all.
+        // Otherwise mosquitto ignores the address and listens on all interfaces.
+        lines.add("socket_domain ipv4");
       }
       if (transport.secure()) {
         lines.add("certfile " + certificates.certificate());

@@ -7,10 +7,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A TCP load balancer that sends each new connection to the node with the fewest. It has no health
-/// check: the test decides when it learns about a node, so that no result depends on a race.
+/// A TCP load balancer that sends each new connection to the node with the fewest connections. It
+/// has no health check. The test tells it when the set of nodes changes, so that no result depends
+/// on a race.
 ///
-/// Each client gets a port of its own, which shows how often that client has tried to connect.
+/// Each client gets its own port, which shows how often that client has tried to connect.
 ///
 /// Owner: the test's thread. The threads of the cables choose nodes under this object's lock.
 final class LoadBalancer implements AutoCloseable {
@@ -22,7 +23,7 @@ final class LoadBalancer implements AutoCloseable {
     nodes = List.of(firstNode);
   }
 
-  /// @return the port for one more client
+  /// @return the port that the new client must connect to
   int addClient(Transport transport) {
     var cable = new Cable(self -> chooseNode(self).port(transport));
     cables.add(cable);

@@ -22,16 +22,17 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The scenarios in which one application exchanges messages with a running broker. The other side
-/// is always the raw test client, so a difference is between the broker and the library.
+/// The scenarios in which one application exchanges messages with a running broker. The peer is
+/// always the raw test client, so any difference in results comes from how the broker and the
+/// library interact.
 ///
-/// Owner: one thread. An instance runs one scenario, on topics of its own.
+/// Owner: one thread. Each instance runs one scenario, on its own topics.
 final class MessageFlows implements AutoCloseable {
   static final int IN_FLIGHT_LIMIT = 1_024;
 
   private static final Duration ORDER_TIMEOUT = Duration.ofSeconds(1);
 
-  /// A last message. Everything that was published before it must have arrived by then.
+  /// The payload of a final marker message. All earlier messages must arrive before it.
   private static final String END = "end";
 
   private final Broker broker;
@@ -94,8 +95,9 @@ final class MessageFlows implements AutoCloseable {
     }
   }
 
-  /// Relais keeps this order only if it stores the first message within a second. A pair that takes
-  /// longer, on an overloaded machine, must arrive but may be reversed.
+  /// Checks that a QoS 0 message does not overtake the preceding QoS 1 message. Relais keeps this
+  /// order only if it stores the first message within a second. If that takes longer on an
+  /// overloaded machine, both messages must arrive, but in either order.
   Observation qos0AfterQos1() {
     List<String> payloads = new ArrayList<>(numbers(40));
     MqttSocket publisher = rawClient();
@@ -121,7 +123,8 @@ final class MessageFlows implements AutoCloseable {
     }
   }
 
-  /// A persistent subscription matches, so the broker has to store each message.
+  /// Publishes a burst that matches a persistent subscription, so the broker has to store each
+  /// message.
   Observation burst() {
     List<String> payloads = numbers(3_000);
     String subscriberId = ConnectOptions.uniqueName();
@@ -140,7 +143,8 @@ final class MessageFlows implements AutoCloseable {
     }
   }
 
-  /// A persistent session must get the backlog, and a clean session must not.
+  /// Checks that a persistent session gets the messages that were published while it was offline,
+  /// and that a clean session does not.
   Observation offlineBacklog() {
     int backlog = 500;
     ConnectOptions options = broker.options(setup);
@@ -172,8 +176,9 @@ final class MessageFlows implements AutoCloseable {
     return lateAcknowledgements("$share/workers/" + topic);
   }
 
-  /// The consumer works on all its messages at once, and finishes ten per second. How many it holds
-  /// decides its throughput, and does not depend on the speed of the machine.
+  /// Simulates a consumer that processes all its messages concurrently and finishes ten per second.
+  /// Measures how many unacknowledged messages it holds, because that number determines its
+  /// throughput and does not depend on the machine's speed.
   private Observation lateAcknowledgements(String filter) {
     int total = IN_FLIGHT_LIMIT + 300;
     try (RealClient client =
@@ -202,7 +207,7 @@ final class MessageFlows implements AutoCloseable {
         client.awaitMessages(number);
         client.acknowledgeOldest();
       }
-      // mosquitto 2.0.11 sends a few more than its limit.
+      // mosquitto 2.0.11 sends a few more messages than its in-flight limit.
       return new Observation(held >= IN_FLIGHT_LIMIT, held + " unacknowledged at once")
           .and(Observation.ofSequence(events.payloads(), numbers(total)))
           .and(Observation.ofConnection(client));
@@ -249,7 +254,7 @@ final class MessageFlows implements AutoCloseable {
     return client;
   }
 
-  /// Retains each payload on a topic of its own, in one write.
+  /// Publishes each payload as a retained message on its own topic, all in one write.
   private void retainEach(MqttSocket publisher, List<String> payloads, int qos) {
     List<Packet.Publish> packets = new ArrayList<>();
     for (String payload : payloads) {

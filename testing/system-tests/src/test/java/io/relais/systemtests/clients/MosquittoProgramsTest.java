@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 
-/// What the command-line clients of mosquitto do beyond libmosquitto, with a raw client as their
-/// peer.
+/// Tests the behavior that mosquitto's command-line clients add to libmosquitto, with a raw client
+/// as their peer.
 @AgainstBroker
 @Tag("clients")
 class MosquittoProgramsTest {
@@ -59,7 +59,8 @@ class MosquittoProgramsTest {
     assertThat(outcome.get().exitCode()).isZero();
   }
 
-  /// At SIGTERM, it sends DISCONNECT. In MQTT 5, that has the reason 0x04, which asks for the will.
+  /// On SIGTERM, `mosquitto_sub` sends DISCONNECT. In MQTT 5, the reason code is 0x04, which asks
+  /// the broker to publish the will.
   @EachVersion
   void a_stopped_subscriber_leaves_its_will_only_in_mqtt_5(
       ProtocolVersion version, Clients clients) {

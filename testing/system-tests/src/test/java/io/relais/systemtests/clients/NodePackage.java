@@ -11,11 +11,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A folder under `src/test` with a `package.json`, copied under `target` and installed there at
-/// the versions of its lock file.
+/// A Node.js package from a directory under `src/test`. The directory is copied to `target`, where
+/// the dependencies are installed at the versions in its lock file.
 ///
-/// @param interpreter the `node` that runs it
-/// @param home the copy
+/// @param interpreter the `node` executable that runs the package
+/// @param home the directory of the installed copy
 public record NodePackage(Path interpreter, Path home) {
   private static final String NPM = "npm/package/bin/npm-cli.js";
   private static final String LOCK = "package-lock.json";
@@ -35,8 +35,9 @@ public record NodePackage(Path interpreter, Path home) {
     return installed;
   }
 
-  /// The build of the dashboard fetched npm, and Node where it knows the platform, so the machine
-  /// needs neither. Of several versions the last is meant.
+  /// Returns the directory into which the dashboard build downloaded npm and, on supported
+  /// platforms, Node.js, so that neither has to be installed. If there are several versions,
+  /// returns the most recently modified.
   private static Path toolsOfTheDashboard() {
     Path target = Path.of("../../admin/dashboard", "target").toAbsolutePath();
     try (Stream<Path> folders = Files.list(target)) {
@@ -53,7 +54,7 @@ public record NodePackage(Path interpreter, Path home) {
   }
 
   private void fill(Path sources, Path npm) throws IOException {
-    // npm writes this file last, so an interrupted installation is done again.
+    // npm writes this file last, so an interrupted installation is repeated.
     Path done = home.resolve("node_modules/.package-lock.json");
     if (Files.exists(done) && Files.mismatch(home.resolve(LOCK), sources.resolve(LOCK)) >= 0) {
       Files.delete(done);

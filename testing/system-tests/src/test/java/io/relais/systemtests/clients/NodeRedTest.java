@@ -21,14 +21,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Node-RED reads only one Subscription Identifier of a message.
+/// Tests overlapping subscriptions with Node-RED, which reads only one Subscription Identifier per
+/// message.
 @Tag("clients")
 class NodeRedTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final List<String> INPUTS =
       List.of("clean-door", "clean-all", "kept-door", "kept-all");
 
-  /// Each input passes its messages on to `got/ID`.
+  /// The template for an input node, which forwards its messages to `got/ID`.
   private static final String INPUT =
       """
       {"id": "ID", "z": "flow", "type": "mqtt in", "broker": "%s", "topic": "%s", "qos": "2",

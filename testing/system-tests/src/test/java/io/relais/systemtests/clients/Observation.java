@@ -10,8 +10,8 @@ import java.util.stream.IntStream;
 ///
 /// @param isCorrect whether it saw what the scenario requires
 record Observation(boolean isCorrect, String description) {
-  /// Runs a scenario. A stall or an exception is an observation too, so that one broker's failure
-  /// does not hide what the other did.
+  /// Runs a scenario. A stall or an exception becomes a failed observation, so that a failure with
+  /// one broker does not hide the result with the other broker.
   static Observation of(Supplier<Observation> scenario) {
     try {
       return scenario.get();
@@ -22,7 +22,8 @@ record Observation(boolean isCorrect, String description) {
     }
   }
 
-  /// Correct if the payloads are the expected ones, in their order and without duplicates.
+  /// Returns an observation that is correct if exactly the expected payloads arrived, in order and
+  /// without duplicates.
   static Observation ofSequence(List<String> received, List<String> expected) {
     Set<String> expectedSet = new HashSet<>(expected);
     List<String> distinct = received.stream().distinct().toList();
@@ -43,7 +44,7 @@ record Observation(boolean isCorrect, String description) {
                 distinct.size() - matching.size()));
   }
 
-  /// Correct if the client still has its first connection.
+  /// Returns an observation that is correct if the client still has its first connection.
   static Observation ofConnection(RealClient client) {
     ClientEvents events = client.events();
     return events.isConnected() && events.connections() == 1

@@ -4,16 +4,16 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 
-/// What the two clients of Paho Java need from an application: one thread for their calls, which
-/// keeps few publishes in flight, because Paho throws instead of waiting for a free slot.
+/// Runs the calls to both Paho Java clients on one thread, and limits the number of publishes in
+/// flight, because Paho throws an exception instead of waiting for a free slot.
 ///
 /// Owner: any thread.
 final class PahoCalls {
-  /// Paho keeps its reconnect delay in a static field, so the failed attempts of all clients in
-  /// this JVM would double it to two minutes.
+  /// Caps the reconnect delay. Paho keeps that delay in a static field, so the failed attempts of
+  /// all clients in this JVM would otherwise double it up to two minutes.
   static final int RECONNECT_DELAY_MILLIS_MAX = 4_000;
 
-  /// The default of the MQTT 3 client.
+  /// The default in-flight limit of Paho's MQTT 3 client.
   private static final int IN_FLIGHT_MAX = 10;
 
   interface Call {
@@ -33,7 +33,8 @@ final class PahoCalls {
     thread.execute(() -> run(call));
   }
 
-  /// The call must lead to [#onPublishFinished].
+  /// Submits a publish that first waits for an in-flight slot. The call must eventually cause
+  /// [#onPublishFinished], which frees the slot.
   void submitPublish(Call call) {
     submit(
         () -> {
@@ -46,7 +47,7 @@ final class PahoCalls {
     freeSlots.release();
   }
 
-  /// Drops the calls that are waiting, and runs this last one on the caller's thread.
+  /// Discards pending calls, and runs `disconnect` on the caller's thread.
   void close(Call disconnect) {
     thread.shutdownNow();
     run(disconnect);

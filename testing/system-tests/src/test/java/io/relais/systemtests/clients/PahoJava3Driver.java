@@ -17,7 +17,7 @@ import org.eclipse.paho.client.mqttv3.MqttException;
 import org.eclipse.paho.client.mqttv3.MqttMessage;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 
-/// Drives the client of Paho Java for MQTT 3.1 and 3.1.1.
+/// Drives the Paho Java client for MQTT 3.1 and 3.1.1.
 ///
 /// Owner: any thread.
 final class PahoJava3Driver implements Driver {

@@ -20,11 +20,12 @@ import org.eclipse.paho.mqttv5.common.MqttException;
 import org.eclipse.paho.mqttv5.common.MqttMessage;
 import org.eclipse.paho.mqttv5.common.packet.MqttProperties;
 
-/// Drives the client of Paho Java for MQTT 5.
+/// Drives the Paho Java client for MQTT 5.
 ///
 /// Owner: any thread.
 final class PahoJava5Driver implements Driver {
-  /// Paho logs each QoS 2 message at INFO. The field keeps the logger and its level alive.
+  /// Paho logs each QoS 2 message at INFO. This field keeps the logger from being garbage
+  /// collected, which would reset its level.
   private static final Logger PAHO_LOG = Logger.getLogger("org.eclipse.paho.mqttv5");
 
   static {

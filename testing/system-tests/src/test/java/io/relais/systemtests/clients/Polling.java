@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.awaitility.core.ConditionTimeoutException;
 
-/// Waits for conditions that involve several clients. A timeout is no failure here, because the
-/// caller then reports what each client saw.
+/// Waits for conditions that involve several clients. A timeout does not throw, because the caller
+/// then reports what each client saw.
 final class Polling {
   private static final Duration INTERVAL = Duration.ofMillis(100);
 

@@ -19,7 +19,7 @@ final class RealClient implements AutoCloseable {
     driver = Drivers.start(options, events);
   }
 
-  /// @throws Refused if the broker refuses the connection
+  /// @throws ConnectRefusedException if the broker refuses the connection
   static RealClient connect(ConnectOptions options) {
     var client = new RealClient(options);
     ClientEvents events = client.events;
@@ -63,7 +63,7 @@ final class RealClient implements AutoCloseable {
     }
   }
 
-  /// The first message that this method has not yet returned.
+  /// Waits for the next message that this method has not returned yet, and returns it.
   Message nextMessage() {
     awaitMessages(messagesTaken + 1);
     return events.messages().get(messagesTaken++);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The basics of MQTT, once for each library, version and transport.
+/// Tests the basics of MQTT with each combination of library, version and transport.
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("clients")
 class RealClientsTest {

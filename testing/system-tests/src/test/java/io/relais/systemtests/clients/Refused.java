@@ -5,7 +5,7 @@ final class Refused extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private final int code;
 
-  /// @param code of the CONNACK
+  /// @param code the reason code in the CONNACK
   Refused(int code) {
     super("the broker refused the connection with code 0x%02X".formatted(code));
     this.code = code;

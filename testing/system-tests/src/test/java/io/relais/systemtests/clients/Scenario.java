@@ -2,7 +2,7 @@ package io.relais.systemtests.clients;
 
 import java.util.List;
 
-/// What the `clients` suite does with each library, in the order in which it runs.
+/// The scenarios that the `clients` suite runs with each library, in execution order.
 enum Scenario {
   MANY_RETAINED(
       "Retained messages",
@@ -40,7 +40,7 @@ enum Scenario {
     this.description = description;
   }
 
-  /// For the manual.
+  /// Returns the description that appears in the manual.
   String description() {
     return description;
   }
@@ -60,12 +60,14 @@ enum Scenario {
           DRAIN,
           REBALANCE ->
           true;
-      // This is the most expensive scenario. Receive Maximum exists only in MQTT 5.
+      // This is the most expensive scenario, so only MQTT 5, which adds Receive Maximum, runs it on
+      // every transport.
       case BURST -> setup.version().isV5() || setup.transport() == Transport.TCP;
       // An MQTT 5 client sets the limit itself, with its Receive Maximum.
       case LATE_ACKNOWLEDGEMENTS, LATE_ACKNOWLEDGEMENTS_IN_GROUP ->
           setup.library().hasManualAcknowledgement() && !setup.version().isV5();
-      // The loop of libmosquitto 2.0.11 ends if a TLS peer dies, also if that peer is mosquitto.
+      // The network loop of libmosquitto 2.0.11 exits if a TLS peer dies, even if that peer is
+      // mosquitto.
       case FAIL_OVER -> setup.library() != Library.LIBMOSQUITTO || !setup.transport().secure();
     };
   }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/// Runs scenarios on shared brokers, each at most once. A broker starts when it is first needed.
+/// Runs each scenario at most once, on shared brokers. A broker starts when it is first needed.
 ///
 /// Owner: the test's thread.
 final class ScenarioRunner {

@@ -7,11 +7,12 @@ import io.relais.protocol.ProtocolVersion;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A library together with the way in which an application connects with it.
+/// A client library and the way in which an application uses it to connect.
 ///
 /// @param persistent whether the session outlives the connection
 record Setup(Library library, Transport transport, ProtocolVersion version, boolean persistent) {
-  /// For each library, setups in which every pair of transport, version and kind of session occurs.
+  /// Returns setups for each library that together cover all pairwise combinations of transport,
+  /// MQTT version and session type.
   static List<Setup> pairwise() {
     List<Setup> setups = new ArrayList<>();
     for (Library library : Library.values()) {

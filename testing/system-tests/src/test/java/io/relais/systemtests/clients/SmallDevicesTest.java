@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.JsonNode;
 
-/// The habits of libraries for small devices, written with the test kit.
+/// Uses the test kit to reproduce the behavior of client libraries for small devices.
 class SmallDevicesTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Clients clients = relais.clients();
@@ -93,7 +93,7 @@ class SmallDevicesTest {
     }
 
     assertThat(ahead)
-        .isLessThan(100); // 20, and twice as many for each second that the machine stalls
+        .isLessThan(100); // normally 20, but doubles for each second that the machine stalls
   }
 
   @Test
@@ -114,12 +114,13 @@ class SmallDevicesTest {
     MqttSocket publisher = clients.connected(MQTT_5);
 
     IntStream.range(0, 80).forEach(_ -> publisher.publish(topic, "x".repeat(1_000), 1));
-    IntStream.range(0, 80).forEach(_ -> collector.expectPublish()); // as silent, but it reads
+    // reads, but does not acknowledge either
+    IntStream.range(0, 80).forEach(_ -> collector.expectPublish());
 
     assertThat(relais.administration().clients().inFlight(id).join()).hasSize(20);
   }
 
-  /// As Flutter's `mqtt_client` does.
+  /// Flutter's `mqtt_client` sends UNSUBSCRIBE in this form.
   @Test
   void a_client_of_3_1_may_unsubscribe_without_a_qos() {
     MqttSocket app = clients.connected(MQTT_3_1).subscribe("a", 0);

@@ -20,14 +20,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The TLS records in which a device gets a backlog of twelve messages.
+/// Tests the sizes of the TLS records in which a device receives a backlog of twelve messages.
 class TlsRecordSizeTest {
   private static final int MESSAGES = 12;
   private static final String PAYLOAD = "x".repeat(300);
   private static final int CONNACK_BYTES = 4;
   private static final int PUBLISH_BYTES = 308;
 
-  /// A listener with a single cipher suite uses the engine of the JDK.
+  /// A listener with a single cipher suite uses the JDK's TLS engine.
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -54,7 +54,7 @@ class TlsRecordSizeTest {
     }
   }
 
-  /// `s_client` ends when Relais closes the connection, because its keep-alive time has passed.
+  /// `s_client` exits when Relais closes the connection after the keep-alive timeout.
   @Test
   @Tag("clients")
   void a_client_that_asks_for_smaller_records_gets_everything(@TempDir Path folder) {

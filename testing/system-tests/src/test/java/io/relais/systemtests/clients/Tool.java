@@ -11,12 +11,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Programs of the machine that tests need. One that is missing is a failure with the name of the
-/// package that has it; no test is left out for that.
+/// Finds and runs the external programs that tests need. If a program is missing, the test is not
+/// skipped, but fails with the name of the package to install.
 public final class Tool {
   private Tool() {}
 
-  /// @return where on PATH it is
+  /// @return the location of the program on the `PATH`
   public static Path require(String name, String debianPackage) {
     return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(":"))
         .map(folder -> Path.of(folder, name))
@@ -31,7 +31,7 @@ public final class Tool {
 
   public record Outcome(int exitCode, String output) {}
 
-  /// Runs a program to its end, at most for this long.
+  /// Runs a program to completion, and fails if it takes longer than `timeout`.
   public static Outcome run(List<String> command, Path directory, byte[] input, Duration timeout) {
     Path output = null;
     try {
@@ -46,7 +46,7 @@ public final class Tool {
         try (var stdin = process.getOutputStream()) {
           stdin.write(input);
         } catch (IOException e) {
-          // It ended without reading all of its input: its exit code and output say why.
+          // The program exited without reading all of its input. Its exit code and output say why.
           if (process.isAlive() && !process.waitFor(1, TimeUnit.SECONDS)) {
             throw e;
           }

@@ -1,6 +1,6 @@
 package io.relais.systemtests.clients;
 
-/// What carries MQTT between a client and a listener.
+/// The transport that carries MQTT between a client and a listener.
 enum Transport {
   TCP("tcp", "tcp"),
   TLS("tls", "ssl"),
@@ -15,12 +15,12 @@ enum Transport {
     this.scheme = scheme;
   }
 
-  /// As the configuration names it.
+  /// Returns the name of this transport in the configuration.
   String label() {
     return label;
   }
 
-  /// As Paho's addresses name it.
+  /// Returns the URI scheme that Paho uses for this transport.
   String scheme() {
     return scheme;
   }

@@ -10,7 +10,7 @@ import java.security.cert.CertificateFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/// Trust in one authority, for clients of this JVM.
+/// Creates TLS trust settings for clients in this JVM that trust a single CA.
 public final class Trust {
   private Trust() {}
 

@@ -43,7 +43,7 @@ class AdministrationTest {
   private final Clients clientsHere = new Clients(nodes.getFirst());
   private final Clients clientsThere = new Clients(nodes.getLast());
 
-  /// Starts all nodes at the same time, so that none of them finds an account.
+  /// Starts all nodes at the same time, so that none of them finds an existing account.
   @BeforeAll
   static void start() throws IOException {
     nodes =
@@ -172,7 +172,8 @@ class AdministrationTest {
     assertThat(key(there, "log.level").get("settable").booleanValue()).isFalse();
   }
 
-  /// The API sets a source of keys, and the file of the fourth node has another one.
+  /// The API sets a JWKS URL as the source of JWT keys, but the fourth node's own configuration
+  /// sets a conflicting source.
   @Test
   void a_node_starts_although_a_change_of_the_configuration_does_not_fit_it(@TempDir Path folder)
       throws IOException {
@@ -216,7 +217,7 @@ class AdministrationTest {
         .toList();
   }
 
-  /// What a webhook gets.
+  /// A tap that receives each message once per cluster, as a webhook does.
   private record OncePerCluster(Queue<String> told) implements Tap {
     @Override
     public void offer(Message message) {

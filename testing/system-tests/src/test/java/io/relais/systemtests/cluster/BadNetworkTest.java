@@ -20,15 +20,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Nodes that run, on a network that is slow or lets nobody connect to one of them.
+/// Tests running nodes on a network that is slow, or that blocks connections to one node.
 @Tag("cluster")
 class BadNetworkTest {
   private static final int MEBIBYTE = 1 << 20;
 
   private final Map<String, Cable> cables = new TreeMap<>();
 
-  /// Processes, because a garbage collection of this JVM stops all its nodes, and causes an
-  /// election.
+  /// The nodes run as separate processes, because a garbage collection in this JVM would pause all
+  /// of them and cause an election.
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 
   @BeforeEach
@@ -84,7 +84,7 @@ class BadNetworkTest {
     MqttSocket publisher = cluster.connect("n2", "publisher", options -> options);
     cables.values().forEach(cable -> cable.carried.set(0));
     publisher.publishRetained("large", "x".repeat(15 * MEBIBYTE), 1);
-    for (String name : ALL) { // each answers only when it has the large one
+    for (String name : ALL) { // each node acknowledges this only after it has the large message
       cluster.connect(name, "next", options -> options).publishRetained("small", "y", 1);
     }
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a client has done on one node holds for the next client on another node.
+/// Checks that what a client has done on one node is in effect for the next client on another node.
 class BarrierTest {
   private static final int TRIES = 10_000;
   private static final int AT_ONCE = 40;
@@ -103,7 +103,8 @@ class BarrierTest {
     }
   }
 
-  /// Most faults are short. Some last longer than any node waits for another.
+  /// Injects a random fault and then heals it. Most faults are short, but some last longer than any
+  /// node waits for another.
   private void disturb(Random random) throws InterruptedException {
     int first = random.nextInt(3);
     String node = MemoryCluster.NAMES.get(first);
@@ -166,7 +167,7 @@ class BarrierTest {
     MqttSocket subscriber = open(1);
     subscriber.connect("away", Connecting::persistent);
     subscriber.subscribe("t", 1).disconnect();
-    connected(1).subscribe("other", 0); // now n1 has heard that the client is gone
+    connected(1).subscribe("other", 0); // now n1 knows that the client has disconnected
 
     publisher.sendPublish("t", "kept", 1, 1).expectSilence();
     cluster.log.heal("n1");
@@ -192,7 +193,8 @@ class BarrierTest {
     expectSubackAnd("new", reader);
   }
 
-  /// In either order, because the message may arrive as a new one.
+  /// Accepts the SUBACK and the message in either order, because the message may arrive as a live
+  /// message instead of a retained one.
   private static void expectSubackAnd(String payload, MqttSocket reader) {
     List<Packet> packets = List.of(reader.expect(Packet.class), reader.expect(Packet.class));
     assertThat(packets)
@@ -206,7 +208,7 @@ class BarrierTest {
     MqttSocket publisher = connected(0);
     cluster.log.lag("n1");
     connected(1).subscribe("$queue/q/t", 1).disconnect();
-    connected(1).subscribe("other", 0); // now n1 has heard that the client is gone
+    connected(1).subscribe("other", 0); // now n1 knows that the client has disconnected
 
     publisher.sendPublish("t", "kept", 1, 1).expectSilence();
     cluster.log.heal("n1");
@@ -328,7 +330,7 @@ class BarrierTest {
     MqttSocket member = connected(1).subscribe("$share/g/t", 1);
     MqttSocket device = connected(0, options -> options.will("t", "will", 1, false));
     cluster.bus.cut("n1", "n2");
-    member.subscribe("other", 0); // now its node has noticed
+    member.subscribe("other", 0); // now the member's node has noticed the broken link
 
     device.cut();
 

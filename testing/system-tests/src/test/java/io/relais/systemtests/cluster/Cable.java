@@ -12,12 +12,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// Forwards one port of the loopback to another, as a network that can be slow or take nothing.
+/// Forwards one loopback port to another, simulating a network that can be slow or discard all
+/// data.
 ///
 /// Owner: any thread.
 final class Cable implements AutoCloseable {
   final AtomicLong carried = new AtomicLong();
-  volatile long bytesPerSecond = Long.MAX_VALUE; // on each connection
+  volatile long bytesPerSecond = Long.MAX_VALUE; // per connection
   volatile boolean isBlocked;
 
   private final ServerSocket server;

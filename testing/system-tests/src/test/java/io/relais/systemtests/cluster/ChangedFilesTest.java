@@ -31,7 +31,8 @@ class ChangedFilesTest {
       cluster.start("n2", "n3");
       cluster.start("n1");
       cluster.stop("n3");
-      cluster.move("n3"); // the others keep running, and their settings have the old address
+      // the other nodes keep running, and their settings still have the old address
+      cluster.move("n3");
       cluster.start("n3");
       cluster.stop("n1");
 

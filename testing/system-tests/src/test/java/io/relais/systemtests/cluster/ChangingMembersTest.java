@@ -30,13 +30,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Operators add, drain and remove the nodes of a running cluster. Nodes take seconds to start, so
-/// each test has several steps.
+/// Tests adding, draining and removing nodes in a running cluster. Nodes take seconds to start, so
+/// each test covers several steps.
 @Tag("cluster")
 class ChangingMembersTest {
   private static final String REMOVED = "This node was removed from its cluster";
 
-  /// Without a pause, the publisher takes the processors from the nodes that start.
+  /// Without this pause, the publisher would starve the starting nodes of CPU time.
   private static final Duration BETWEEN_MESSAGES = Duration.ofMillis(100);
 
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
@@ -66,11 +66,11 @@ class ChangingMembersTest {
     cluster.awaitReady("n4");
     assertThat(cluster.ctl("n2", "transfer", "n4")).contains("n4 leads");
     assertThat(cluster.ctl("n2", "rebalance", "--stop")).contains("Rebalancing is not running");
-    cluster.launch("n3", "n1", "n2", "n3"); // the log of n4 begins after what n3 has
+    cluster.launch("n3", "n1", "n2", "n3"); // n4's log starts after the last entry that n3 has
     cluster.awaitReady("n3");
     isDone.set(true);
     int count = acknowledged.join();
-    cluster.kill("n1"); // from now on, nothing works without n3 and n4
+    cluster.kill("n1"); // from now on, a majority needs both n3 and n4
 
     assertThat(count).isPositive();
     assertThat(cluster.status("n3", "role"))
@@ -94,7 +94,7 @@ class ChangingMembersTest {
     assertThat(cluster.api("n2").delete("/api/v1/nodes/n1").is(409).text("detail"))
         .contains("no majority");
 
-    // A dead node.
+    // Remove a dead node.
     cluster.ctl("n2", "remove", "n3");
     MqttSocket successor = cluster.connect("n2", "heir", options -> options);
     Packet.Subscription job = MqttSocket.subscription("$exclusive/job", 1);
@@ -104,7 +104,7 @@ class ChangingMembersTest {
     cluster.api("n2").get("/api/v1/clients/holder").is(404);
     expectStaysOut("n3");
 
-    // The leader, by its own API.
+    // Remove the leader, through its own API.
     cluster.ctl("n2", "transfer", "n1");
     MqttSocket guest = cluster.connect("n1", "guest", options -> options);
     assertThat(cluster.ctl("n1", "remove", "n1")).contains("Removed n1");
@@ -119,7 +119,8 @@ class ChangingMembersTest {
     assertThat(last.get("/api/v1/audit").body())
         .contains("DELETE /api/v1/nodes/n1", "DELETE /api/v1/nodes/n3");
 
-    // The name can be used again. Until the node runs, it does not count for the majority.
+    // A removed node's name can be reused. The new node does not count for the majority until it
+    // runs.
     assertThat(add(last, "n3", "10.0.0.3:7883").is(400).body()).contains("cluster.tls");
     add(last, "n3", cluster.address("n2")).is(409);
     add(last, "n3", cluster.address("n3")).is(201);
@@ -141,7 +142,7 @@ class ChangingMembersTest {
     cluster.connect("n1", "keeper", Connecting::persistent).subscribe("kept", 1).disconnect();
     cluster.connect("n1", "publisher", options -> options).publish("kept", "acknowledged", 1);
     cluster.kill("n2");
-    // As if it had died right after it got its vote.
+    // Simulate a crash right after the node became a voter.
     Path membership = cluster.home().resolve("n2/log/cluster");
     Files.writeString(membership, Files.readString(membership).replace("MEMBER", "COPYING"));
 
@@ -151,7 +152,7 @@ class ChangingMembersTest {
     assertThat(text(cluster.connect("n2", "keeper", Connecting::persistent).receive()))
         .isEqualTo("acknowledged");
 
-    // Without a majority, nobody can take its vote away.
+    // Without a majority, the cluster cannot revoke the vote of the node that lost its data.
     cluster.kill("n2");
     DataDirectory.delete(cluster.home().resolve("n2"));
     cluster.launch("n2", "n1", "n2");

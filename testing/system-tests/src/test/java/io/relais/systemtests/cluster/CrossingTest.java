@@ -21,8 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// QoS 1 for transient subscribers on another node takes the direct link, and keeps the promises of
-/// the log. The publisher is on n1, the subscriber on n2.
+/// Checks that QoS 1 messages for transient subscribers on another node use the direct link, with
+/// the same guarantees as the log. The publisher is on n1, and the subscriber is on n2.
 class CrossingTest {
   private static final String PROBE = "probe-";
 
@@ -52,7 +52,7 @@ class CrossingTest {
     cluster.close();
   }
 
-  /// What arrives up to a payload, without the probes.
+  /// Returns the payloads received up to and including `last`, without the probes.
   private static List<String> receivedUpTo(String last, MqttSocket socket) {
     List<String> all = new ArrayList<>();
     while (!all.contains(last)) {

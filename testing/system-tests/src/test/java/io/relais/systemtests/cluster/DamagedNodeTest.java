@@ -121,7 +121,8 @@ class DamagedNodeTest {
     assertThat(cluster.api("n1").get("/metrics").body()).contains("relais_store_damaged 1");
   }
 
-  /// The next start moves the messages into a table file.
+  /// Queues messages on n1 while it runs as a single node, and stops it. The next start moves the
+  /// messages into an SST file.
   private void queueMessagesAlone() {
     cluster.startAlone("n1", Map.of());
     cluster.connect("n1", "subscriber", Connecting::persistent).subscribe("t", 1).disconnect();
@@ -146,7 +147,8 @@ class DamagedNodeTest {
     }
   }
 
-  /// @param fraction where the bit is, behind the header of the file
+  /// @param fraction the position of the bit as a fraction of the file size, counted from the end
+  ///   of the file header
   private static void flipBit(Path file, double fraction) throws IOException {
     try (var bytes = new RandomAccessFile(file.toFile(), "rw")) {
       long position = 20 + (long) (fraction * (double) bytes.length());

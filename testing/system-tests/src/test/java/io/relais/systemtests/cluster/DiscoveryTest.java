@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Nodes find each other like the pods of a headless service. A hosts file stands in for DNS.
+/// Tests nodes that find each other like the pods of a Kubernetes headless service. A hosts file
+/// simulates DNS.
 @Tag("cluster")
 class DiscoveryTest {
   private static final String SERVICE = "relais.test";
@@ -31,7 +32,7 @@ class DiscoveryTest {
   void nodes_form_one_cluster_and_keep_it_when_their_addresses_change() throws IOException {
     cluster.run("certs", "--cluster", "all", "--dir", certs.toString());
 
-    // Two nodes see only each other, but they are not the two that may create the cluster.
+    // Two nodes see only each other, but they are not the pair that may create the cluster.
     publish(Map.of("r-1", 11, "r-2", 12));
     launch("r-1");
     launch("r-2");
@@ -45,7 +46,7 @@ class DiscoveryTest {
     cluster.awaitReady("r-2");
     cluster.connect("r-0", "first", options -> options).publishRetained("kept", "from before", 1);
 
-    // One node gets a new address, and another one gets its old one.
+    // One node gets a new address, and another node takes over that node's old address.
     cluster.kill("r-1");
     cluster.kill("r-2");
     publish(Map.of("r-0", 10, "r-1", 13, "r-2", 11));
@@ -97,7 +98,7 @@ class DiscoveryTest {
         .isEqualTo("without DNS");
   }
 
-  /// @param pods the last number of each address
+  /// @param pods the last octet of each pod's IP address, by pod name
   private void publish(Map<String, Integer> pods) throws IOException {
     List<String> lines = new ArrayList<>(List.of("127.0.0.1 localhost"));
     pods.forEach(

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import redis.clients.jedis.Jedis;
 
-/// What operators see of a cluster whose log is in another server. Redis stands for all three here.
+/// Tests what operators see of a cluster whose log is on an external server. Redis represents all
+/// three supported server types here.
 @Tag("cluster")
 class ExternalLogTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();

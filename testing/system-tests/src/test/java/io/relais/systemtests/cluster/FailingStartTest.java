@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Timeout;
 
 /// The store of a node fails after the node has joined its cluster, but before it is ready.
 class FailingStartTest {
-  /// Makes the first entry that the applier thread gets unreadable. That entry sets the limits.
+  /// Corrupts the first entry that the applier thread receives, which is the entry that sets the
+  /// limits.
   private record Corrupting(ReplicatedLog.Replica replica) implements ReplicatedLog.Replica {
     private static final int ENTRIES_TO_JOIN = 3;
 

@@ -33,10 +33,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Nodes with a log on disk create a cluster, join it, lose their data, and are refused.
+/// Tests how nodes with a log on disk create a cluster, join it, recover from data loss, or are
+/// refused.
 @Tag("cluster")
 class JoiningTest {
-  private static final Duration STORE_MAX = Duration.ofSeconds(15); // silent at first
+  // the node first waits without responding
+  private static final Duration STORE_MAX = Duration.ofSeconds(15);
   private static final String TOPIC = "kept";
 
   @TempDir private Path home;
@@ -70,7 +72,7 @@ class JoiningTest {
     return EmbeddedRelais.start(settings.toArray(String[]::new));
   }
 
-  /// A node that waits for others until it is ready.
+  /// Starts a node in the background, because it waits for other nodes before it is ready.
   private CompletableFuture<EmbeddedRelais> starting(String name) {
     return CompletableFuture.supplyAsync(
         () -> open(name, data(name), members("n1", "n2", "n3")), Thread::startVirtualThread);
@@ -100,7 +102,7 @@ class JoiningTest {
     }
   }
 
-  /// The persistent session that must miss nothing.
+  /// Connects the client whose persistent session must not miss any message.
   private MqttSocket keeper(String node) {
     MqttSocket keeper = Objects.requireNonNull(nodes.get(node)).clients().open(MQTT_5);
     keeper.connect("keeper", Connecting::persistent);
@@ -124,7 +126,7 @@ class JoiningTest {
     DataDirectory.delete(data("n3"));
 
     start("n3");
-    stop("n1"); // from now on, nothing works without n3
+    stop("n1"); // from now on, a majority needs n3
     publish("n2", "two");
 
     expectKept("n3", "one", "two");

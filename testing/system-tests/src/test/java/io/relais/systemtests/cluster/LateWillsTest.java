@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Devices return under new client IDs, while the wills of their old connections wait.
+/// Tests devices that reconnect under new client IDs while the wills of their old connections are
+/// still pending.
 @Tag("cluster")
 class LateWillsTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
@@ -23,7 +24,7 @@ class LateWillsTest {
     connect("n1", "drained-gone");
     connect("n2", "killed-back");
     connect("n2", "killed-gone");
-    // Older than the end of the node, so it does not replace the will.
+    // This message is published before the node dies, so it does not supersede the will.
     cluster
         .connect("n3", "controller", options -> options)
         .publishRetained("state/killed-gone", "busy", 1);

@@ -34,37 +34,38 @@ public final class LoopbackCluster implements AutoCloseable {
   private Function<String, List<String>> settings;
   private @Nullable Api signedIn;
 
-  /// Starts all nodes.
+  /// Creates the cluster and starts all nodes.
   ///
-  /// @param settings for all nodes, each `key=value` as for `--set`
+  /// @param settings the settings for all nodes, each in the form `key=value`, as for `--set`
   public LoopbackCluster(Path data, String... settings) {
     this(data, _ -> List.of(settings));
     start(ALL);
   }
 
-  /// Starts none.
+  /// Creates the cluster without starting any node.
   public LoopbackCluster(Path data, Function<String, List<String>> settings) {
     this.data = data;
     this.settings = settings;
     move(ALL);
   }
 
-  /// For later starts.
+  /// Replaces the settings for nodes that start later.
   void configure(Function<String, List<String>> byNode) {
     settings = byNode;
   }
 
-  /// Gives nodes other addresses in the settings of later starts.
+  /// Assigns new addresses to these nodes. Only nodes that start later get the new addresses in
+  /// their settings.
   void move(String... names) {
     Stream.of(names).forEach(name -> ports.put(name, ServerProcess.freePort()));
   }
 
-  /// Where the other nodes reach this one.
+  /// Returns the port on which the other nodes reach the named node.
   int port(String name) {
     return Objects.requireNonNull(ports.get(name));
   }
 
-  /// Returns when they are ready.
+  /// Starts the named nodes and waits until they are ready.
   public void start(String... names) {
     String members =
         Stream.of(ALL)
@@ -100,7 +101,8 @@ public final class LoopbackCluster implements AutoCloseable {
     return Objects.requireNonNull(nodes.get(name));
   }
 
-  /// Signs in only once, because that takes long.
+  /// Returns an API client for the named node. All clients share one sign-in, because signing in is
+  /// slow.
   public Api api(String name) {
     if (!apis.containsKey(name)) {
       apis.put(name, signedIn == null ? Api.ready(node(name)) : signedIn.on(node(name)));

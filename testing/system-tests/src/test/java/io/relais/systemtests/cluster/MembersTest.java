@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// Each node shows operators the state of all nodes.
+/// Checks that each node shows operators the state of all nodes.
 @Tag("cluster")
 class MembersTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Links between nodes of one process. A test can cut them and open them again.
+/// In-memory links between the nodes in one process. A test can cut the links and reopen them.
 ///
 /// Owner: any thread.
 public final class MemoryBus {
@@ -27,7 +27,7 @@ public final class MemoryBus {
     this.all = all;
   }
 
-  /// The log of a node, with its links.
+  /// Returns a log source that combines `log` with this bus's links for `node`.
   public ReplicatedLog.Source with(String node, ReplicatedLog.Source log) {
     return new ReplicatedLog.Source() {
       @Override
@@ -42,7 +42,7 @@ public final class MemoryBus {
     };
   }
 
-  /// Breaks the link between two nodes. What is on its way is lost.
+  /// Breaks the link between two nodes. Frames in flight are lost.
   synchronized void cut(String node, String other) {
     End end = started.get(node);
     Way way = end == null ? null : end.ways.get(other);
@@ -64,7 +64,7 @@ public final class MemoryBus {
     }
   }
 
-  /// Holds up the frames from one node to another, until the result is completed.
+  /// Delays the frames from one node to another until the caller completes the returned future.
   synchronized CompletableFuture<Boolean> stall(String from, String to) {
     var ended = new CompletableFuture<Boolean>();
     requireNonNull(requireNonNull(started.get(from)).ways.get(to)).tell(_ -> ended.join());
@@ -80,7 +80,7 @@ public final class MemoryBus {
     all.forEach(other -> open(node, other));
   }
 
-  /// What runs as this node now is cut off for good.
+  /// Permanently disconnects the current instance of `node`.
   public synchronized void kill(String node) {
     cutOff(node);
     started.remove(node);
@@ -90,7 +90,7 @@ public final class MemoryBus {
   private static final class Way {
     final End from;
     final End to;
-    volatile boolean usable; // the sender has learned that the link before this one has closed
+    volatile boolean usable; // whether the sender has learned that the previous link has closed
     volatile boolean broken;
 
     Way(End from, End to) {

@@ -17,7 +17,7 @@ public final class MemoryCluster implements BrokerUnderTest {
   final MemoryBus bus = new MemoryBus(Set.copyOf(NAMES));
   final List<EmbeddedRelais> nodes;
 
-  /// @param settings for all nodes, each `key=value` as for `--set`
+  /// @param settings the settings for all nodes, each in the form `key=value`, as for `--set`
   public MemoryCluster(long seed, String... settings) {
     log = new MemoryLog(seed, false);
     nodes = NAMES.stream().map(name -> start(name, settings)).toList();

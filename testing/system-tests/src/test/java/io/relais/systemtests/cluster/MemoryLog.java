@@ -14,9 +14,9 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A log in memory that gives the same entries to several nodes of one process, each at its own
-/// pace. Some entries get lost before they are in the log, and some come once more behind later
-/// ones.
+/// An in-memory log that delivers the same entries to several nodes in one process, each at its own
+/// pace. Some entries are lost before they reach the log, and some are appended a second time after
+/// later entries.
 ///
 /// Owner: any thread.
 public final class MemoryLog {
@@ -36,14 +36,14 @@ public final class MemoryLog {
     this(seed, true);
   }
 
-  /// @param loses whether some entries get lost. Each of them holds up its node for a second
+  /// @param loses whether some entries are lost. Each lost entry delays its node by a second
   MemoryLog(long seed, boolean loses) {
     this.loses = loses;
     this.seed = seed;
     this.losses = new Random(seed);
   }
 
-  /// Opens the log on a node, from its first entry.
+  /// Opens the log on a node, which reads it from the first entry.
   public ReplicatedLog open(String node, ReplicatedLog.Replica replica) {
     synchronized (entries) {
       var reader = new Reader(node, replica);
@@ -53,21 +53,22 @@ public final class MemoryLog {
     }
   }
 
-  /// A node neither gets entries nor adds any from now on.
+  /// Stops `node` from receiving and appending entries.
   public void cutOff(String node) {
     synchronized (entries) {
       cutOff.add(node);
     }
   }
 
-  /// A node gets no entries until [#heal], but the others do not give it up.
+  /// Stops `node` from receiving entries until [#heal] is called. The other nodes still consider it
+  /// alive.
   void lag(String node) {
     synchronized (entries) {
       lagging.add(node);
     }
   }
 
-  /// Whether an entry contains this text.
+  /// Whether any entry contains `text`.
   boolean contains(String text) {
     synchronized (entries) {
       return entries.stream()
@@ -83,7 +84,8 @@ public final class MemoryLog {
     }
   }
 
-  /// What runs as this node now is cut off for good. Another one may open the log under its name.
+  /// Permanently disconnects the current instance of `node`. A new instance may open the log under
+  /// the same name.
   public void kill(String node) {
     synchronized (entries) {
       Reader reader = nodes.remove(node);
@@ -109,7 +111,7 @@ public final class MemoryLog {
                     try {
                       read(replica);
                     } catch (InterruptedException e) {
-                      Thread.currentThread().interrupt(); // closed
+                      Thread.currentThread().interrupt(); // the log was closed
                     }
                   });
     }
@@ -176,7 +178,7 @@ public final class MemoryLog {
       }
     }
 
-    /// Who is killed or cut off is silent at once.
+    /// Nodes that are killed or cut off count as silent immediately.
     @Override
     public Set<String> silent(Duration since) {
       synchronized (entries) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the API does while nodes do not answer.
+/// Tests what the API does while some nodes do not respond.
 @Tag("cluster")
 class MissingNodesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

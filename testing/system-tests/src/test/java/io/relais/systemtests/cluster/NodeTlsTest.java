@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Nodes with certificates of one authority talk to each other, and to nobody else.
+/// Checks that nodes communicate only with nodes whose certificates come from the same CA.
 class NodeTlsTest {
   @AutoClose private static WarmProgram program;
 
@@ -118,7 +118,7 @@ class NodeTlsTest {
   void nodes_trust_each_other_at_each_step_to_a_new_authority() throws Exception {
     Path current = certificates("made");
     Path old = copy(current, current, "old");
-    Files.delete(current.resolve("cluster-ca.key")); // as earlier versions have left it
+    Files.delete(current.resolve("cluster-ca.key")); // earlier versions did not keep the CA key
     certificates("made", "--new-authority");
     Path first = copy(current, old, "first");
     Path second = copy(current, current, "second");
@@ -179,7 +179,7 @@ class NodeTlsTest {
     return peers;
   }
 
-  /// A node that has joined no cluster yet.
+  /// A node that has not joined a cluster yet.
   private record Silent(String node) implements Peers.Duties {
     @Override
     public Presence presence() {

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// What a single node does once, three nodes do once too.
+/// Checks that what happens once on a single node also happens only once in a cluster of three
+/// nodes.
 class OnceTest {
   @Test
   void events_and_delayed_messages_reach_each_node_once() {
@@ -80,7 +81,7 @@ class OnceTest {
 
       greedy.publish("t", "x".repeat(60_000), 0);
 
-      // Ten small messages a second are far below the limit.
+      // Ten small messages per second are far below the limit.
       await()
           .until(
               () -> {

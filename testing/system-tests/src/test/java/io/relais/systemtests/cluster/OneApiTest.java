@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// The API of n1 answers for clients that are connected to n2 and n3.
+/// Checks that the API of n1 covers clients that are connected to n2 and n3.
 class OneApiTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -202,7 +202,7 @@ class OneApiTest {
     }
 
     MqttSocket mover = connect(third, "mover");
-    for (int i = 0; i < 12; i++) { // more than a node sends at once
+    for (int i = 0; i < 12; i++) { // more data than a node sends in one response
       mover.publish("moves/before", "x".repeat(60_000), 1);
     }
     connect(second, "mover").publish("moves/after", "hello", 1);

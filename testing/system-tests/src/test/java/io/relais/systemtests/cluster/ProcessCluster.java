@@ -40,10 +40,10 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
-/// Nodes as the processes that users start, with their clients and their API. A test that needs no
-/// process can [#embed] them.
+/// Runs nodes as real processes, the way users start them, and provides MQTT and API clients for
+/// them. A test that needs no separate processes can [#embed] the nodes.
 ///
-/// Owner: the test's thread. Register it with `@RegisterExtension`.
+/// Owner: the test's thread. Register the cluster with `@RegisterExtension`.
 public final class ProcessCluster implements AfterEachCallback, TestExecutionExceptionHandler {
   public static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final Map<String, String> FIRST_PASSWORD =
@@ -75,28 +75,29 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     return home;
   }
 
-  /// Where the other nodes reach this one.
+  /// Returns the address at which the other nodes reach the named node.
   String address(String name) {
     return addresses.computeIfAbsent(name, _ -> "127.0.0.1:" + ServerProcess.freePort());
   }
 
-  /// Adds settings to every later [#launch] with members.
+  /// Sets extra settings for every later [#launch] that is given a list of members.
   void share(String... settings) {
     shared = List.of(settings);
   }
 
-  /// Lets later starts use the `relais` command of another build; null: this build.
+  /// Makes later starts use the `relais` command of another build, or of this build if `command` is
+  /// null.
   public void useBuild(@Nullable Path command) {
     launcher = command;
   }
 
-  /// Lets [#start] run nodes in this JVM, which costs far less. They have no [#node], and cannot be
-  /// killed.
+  /// Makes [#start] run nodes in this JVM, which is much cheaper. Embedded nodes are not available
+  /// through [#node], and cannot be killed.
   public void embed() {
     embeds = true;
   }
 
-  /// The setting for a cluster of these nodes.
+  /// Returns the `cluster.members` setting for a cluster of these nodes.
   public String members(String... names) {
     return Stream.of(names)
         .map(name -> name + "=" + address(name))
@@ -107,7 +108,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     start(withMembers(names), names);
   }
 
-  /// Starts nodes, and waits for them.
+  /// Starts nodes and waits until they are ready.
   public void start(List<String> settings, String... names) {
     for (String name : names) {
       if (embeds) {
@@ -119,7 +120,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
                 .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         apis.remove(name);
       } else {
-        // Each node that knows the password would hash it.
+        // Only the first node gets the password, because every node that knows it would hash it.
         launchProcess(name, name.equals(names[0]) ? FIRST_PASSWORD : Map.of(), settings);
       }
     }
@@ -138,7 +139,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     }
   }
 
-  /// Starts a node that needs no others, and waits for it.
+  /// Starts a node that needs no other nodes, and waits until it is ready.
   public void startAlone(String name, Map<String, String> environment, String... settings) {
     launch(name, environment, List.of(settings));
     awaitReady(name);
@@ -208,7 +209,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     node(name).process().awaitEnd(TIMEOUT);
   }
 
-  /// Starts those of the members again whose process has exited, as systemd does.
+  /// Restarts the members whose process has exited, as systemd would.
   void restartExited(String... members) {
     for (String name : members) {
       if (!node(name).process().isAlive()) {
@@ -217,7 +218,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     }
   }
 
-  /// The status code of the readiness probe of a node that has started.
+  /// Returns the HTTP status of a started node's readiness probe.
   int readiness(String name) {
     return api(name).get("/health/ready").status();
   }
@@ -228,7 +229,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
         .untilAsserted(() -> assertThat(alarms(name)).contains(words));
   }
 
-  /// As SIGTERM does.
+  /// Stops a node gracefully, as SIGTERM does.
   public void stop(String name) {
     if (embeds) {
       embedded(name).close();
@@ -237,7 +238,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     }
   }
 
-  /// They close with the test.
+  /// Returns MQTT clients for the named node. They are closed when the test ends.
   public Clients clients(String name) {
     var clients = new Clients(embeds ? embedded(name) : node(name));
     opened.add(clients);
@@ -248,12 +249,13 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     return clients(name).open(version).timeout(TIMEOUT);
   }
 
-  /// An MQTT 5 client. It tries again while the nodes elect a leader.
+  /// Connects an MQTT 5 client, retrying while the nodes elect a leader.
   public MqttSocket connect(String name, String clientId, UnaryOperator<Connecting> customizer) {
     return connect(() -> open(name, MQTT_5), clientId, customizer);
   }
 
-  /// The same for any cluster. On a busy machine, its nodes can lose their leader at any time.
+  /// Connects a client to any cluster, retrying while it has no leader. On a busy machine, the
+  /// nodes can lose their leader at any time.
   public static MqttSocket connect(
       Supplier<MqttSocket> open, String clientId, UnaryOperator<Connecting> customizer) {
     return await()
@@ -291,7 +293,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
             .group(1));
   }
 
-  /// The address of the API of a node.
+  /// Returns the URL of a node's API.
   public String url(String name) {
     return "http://127.0.0.1:" + apiPort(name);
   }
@@ -300,8 +302,8 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     return apis.computeIfAbsent(name, _ -> embeds ? Api.ready(embedded(name)) : signIn(name));
   }
 
-  /// Keeps the session of another node or an earlier start if it is valid, because a password costs
-  /// a second.
+  /// Signs in to a node. Reuses the token from another node or an earlier start if it is still
+  /// valid, because checking a password takes a second.
   private Api signIn(String name) {
     var address = new InetSocketAddress(apiPort(name));
     Api api = Api.at(address, token);
@@ -314,7 +316,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     return api;
   }
 
-  /// A field of all nodes, as this one tells it.
+  /// Returns the value of `field` for each node, as reported by the named node.
   public Map<String, String> status(String name, String field) {
     Map<String, String> all = new TreeMap<>();
     api(name)
@@ -325,10 +327,10 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     return all;
   }
 
-  /// Runs `relais ctl cluster` with the API of a node. Like an operator, it tries again if the
-  /// command fails, which an election on a busy machine can cause.
+  /// Runs `relais ctl cluster` against a node's API. Like an operator, it retries if the command
+  /// fails, which an election on a busy machine can cause.
   ///
-  /// @return what it has printed
+  /// @return the command's output
   String ctl(String name, String... arguments) {
     List<String> all = new ArrayList<>(List.of("ctl", "cluster"));
     all.addAll(List.of(arguments));
@@ -341,7 +343,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     return Objects.requireNonNull(output.get());
   }
 
-  /// Runs a command of `relais` that must succeed.
+  /// Runs a `relais` command that must succeed, and returns its output.
   public String run(String... arguments) {
     try {
       if (commands == null) {

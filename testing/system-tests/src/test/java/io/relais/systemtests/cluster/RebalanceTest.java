@@ -45,7 +45,8 @@ class RebalanceTest {
       cluster.start("n1", "n2", "n3");
       Api api = cluster.api("n1");
       InetSocketAddress emptyNodeAddress = cluster.node("n2").tcp();
-      soon(() -> api.put("/api/v1/nodes/n3/drain", "").is(204)); // it stays out
+      // n3 stays drained for the whole test
+      soon(() -> api.put("/api/v1/nodes/n3/drain", "").is(204));
       soon(() -> api.put("/api/v1/nodes/n2/drain", "").is(204));
       assertThatThrownBy(
               () -> new Socket(emptyNodeAddress.getAddress(), emptyNodeAddress.getPort()).close())
@@ -69,7 +70,7 @@ class RebalanceTest {
 
       cluster.api("n2").post("/api/v1/cluster/rebalance?perSecond=3", "").is(200);
 
-      for (int moved : List.of(3, 1)) { // the trial, and then the rest
+      for (int moved : List.of(3, 1)) { // first the trial batch, then the remaining client
         soon(
             () ->
                 assertThat(api.get("/api/v1/clients?connected=true").is(200).get("items"))

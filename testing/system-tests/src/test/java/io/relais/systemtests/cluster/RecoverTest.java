@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// `relais cluster recover`.
+/// Tests the `relais cluster recover` command.
 @Tag("cluster")
 class RecoverTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
@@ -56,7 +56,7 @@ class RecoverTest {
       assertThat(text(keeper.receive())).isEqualTo("" + i);
     }
 
-    // On the same cluster, because one takes long to start.
+    // Test certificate renewal on the same cluster, because starting another cluster is slow.
     await().atMost(TIMEOUT).until(() -> cluster.alarms("n1").contains("certificate-expires"));
     cluster.run("certs", "--cluster", "all", "--renew");
     await().atMost(TIMEOUT).until(() -> !cluster.alarms("n1").contains("certificate-expires"));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Nodes that run, but have wrong data, a full disk, or are too slow.
+/// Tests running nodes that have wrong data or a full disk, or that are too slow.
 @Tag("cluster")
 class SickNodeTest {
   private static final String[] ALL = {"n1", "n2", "n3"};
@@ -171,7 +171,7 @@ class SickNodeTest {
     assertThat(cluster.alarms("n1")).doesNotContain("n1 delays", "n2 delays");
   }
 
-  /// Makes n1 the leader.
+  /// Starts the cluster with a faulty disk on n3, and makes n1 the leader.
   private FaultyDisk startWithFaultyDiskOnN3() throws IOException {
     var disk = new FaultyDisk(Files.createDirectory(cluster.home().resolve("disk")));
     cluster.launch("n1", ALL);

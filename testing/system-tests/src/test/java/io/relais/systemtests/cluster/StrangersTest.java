@@ -15,7 +15,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Without TLS, anybody on the same machine can claim to be a node.
+/// Tests requests from impostors. Without TLS, any process on the same machine can claim to be a
+/// node.
 class StrangersTest {
   private static final int MAGIC = 0x52_4C_43_33;
   private static final int PRESENCE = 0;
@@ -39,8 +40,8 @@ class StrangersTest {
     try (Socket socket = open("", PRESENCE)) {
       var in = new DataInputStream(socket.getInputStream());
       ClusterFormats.read(in);
-      in.readUTF(); // its name
-      in.readUTF(); // its standing
+      in.readUTF(); // the node's name
+      in.readUTF(); // the node's standing
       return in.readUTF();
     }
   }

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Three nodes that share a log are one broker for what must survive.
+/// Checks that three nodes with a shared log behave as one broker for durable state.
 class ThreeNodesTest {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
 
@@ -134,7 +134,7 @@ class ThreeNodesTest {
     }
     await().until(() -> node.count(Counter.CONNECTIONS_CLOSED) - closedBefore == ids.size());
     long accepted = node.count(Counter.CONNECTIONS_ACCEPTED) - acceptedBefore;
-    // When a client is connected again, its earlier connection has released the session.
+    // Once a client has reconnected, its earlier connection is known to have released the session.
     ids.forEach(id -> clients.getFirst().open(MQTT_5).connect(id));
 
     publisher.publish(topic, "end", 1);
@@ -190,7 +190,7 @@ class ThreeNodesTest {
     assertThat(all).doesNotHaveDuplicates().hasSize(120);
   }
 
-  /// How many messages subscribers have been sent.
+  /// Returns the number of messages that all nodes have sent to subscribers.
   private long sent() {
     return nodes.stream().mapToLong(node -> node.count(Counter.PUBLISH_SENT)).sum();
   }
@@ -215,14 +215,15 @@ class ThreeNodesTest {
     List<String> all = new ArrayList<>();
     for (MqttSocket member : members) {
       int before = all.size();
-      connected(0).publish(topic + "/after", "", 1); // the log has been read up to here
+      // ensures that the log has been read up to here
+      connected(0).publish(topic + "/after", "", 1);
       all.addAll(received(member));
       assertThat(all.size() - before).as("the share of one member").isPositive();
     }
     assertThat(all).doesNotHaveDuplicates().hasSize(120);
   }
 
-  /// What a member has been sent. It acknowledges nothing.
+  /// Returns the payloads that `member` has been sent so far, without acknowledging them.
   private static List<String> received(MqttSocket member) {
     List<String> all = new ArrayList<>();
     member.sendPing();
@@ -312,7 +313,7 @@ class ThreeNodesTest {
     for (int i = 0; i < 40; i++) {
       publisher.publish(topic, "m" + i, 1);
     }
-    bus.cut("n1", "n3"); // as after some seconds of silence
+    bus.cut("n1", "n3"); // the link would break like this after a few seconds of silence
 
     assertThat(receive(lives, 40)).doesNotHaveDuplicates().allMatch(text -> text.startsWith("m"));
   }
@@ -326,7 +327,8 @@ class ThreeNodesTest {
     before.disconnect();
     MqttSocket subscriber = connected(0).subscribe(topic, 0);
     bus.open("n1", "n2");
-    connected(0).subscribe(clients.getFirst().topic(), 0); // when n2 knows it, it knows all
+    // once n2 knows this subscription, it knows all earlier ones
+    connected(0).subscribe(clients.getFirst().topic(), 0);
 
     connected(1).publish(topic, "heard", 0);
 
@@ -357,7 +359,7 @@ class ThreeNodesTest {
 
       MqttSocket subscriber = all.get((i + 1) % 3).subscribe(topic, 1);
 
-      // A node that is behind sends it as a new message, when it learns of it.
+      // A lagging node sends the retained message as a live message once it learns of it.
       assertThat(text(subscriber.receive())).isEqualTo("kept");
     }
   }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `relais cluster try` does what it prints.
+/// Checks that `relais cluster try` starts a cluster, and that the commands that it prints work.
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @ExtendWith(UsualPorts.class)
 @Tag("cluster")
@@ -44,7 +44,7 @@ class TryCommandTest {
       assertThat(lines).as("what it prints").anyMatch(line -> line.contains("kill -9"));
       Process subscriber = relais(command(lines, "sub", "-C", "1"));
       try (BufferedReader subscriberOutput = subscriber.inputReader()) {
-        // Published until the subscriber is there.
+        // Keep publishing until the subscriber has received a message and exited.
         while (subscriber.isAlive()) {
           assertThat(relais(command(lines, "pub")).waitFor()).isZero();
           subscriber.waitFor(100, TimeUnit.MILLISECONDS);
@@ -52,7 +52,7 @@ class TryCommandTest {
         assertThat(subscriberOutput.readLine()).isEqualTo("plant/lyon hello");
       }
 
-      // No node becomes ready alone, so they must start again together.
+      // No node becomes ready on its own, so they must all be restarted together.
       nodes().forEach(ProcessHandle::destroyForcibly);
       assertThat(out.lines().filter(line -> line.contains(" is back")).limit(3)).hasSize(3);
     } finally {
@@ -80,7 +80,8 @@ class TryCommandTest {
         .toList();
   }
 
-  /// What the user types after `./relais`.
+  /// Extracts a printed command, and returns the arguments that the user would type after
+  /// `./relais`.
   private static String[] command(List<String> lines, String name, String... more) {
     Matcher line = Pattern.compile("relais (" + name + " .*)").matcher(String.join("\n", lines));
     assertThat(line.find()).as("%s in %s", name, lines).isTrue();
@@ -95,7 +96,8 @@ class TryCommandTest {
         .start();
   }
 
-  /// The first port of a range that is free. The system gives ports from 32768 on to others.
+  /// Returns a base port whose derived ports are all free. They stay below 32768, where the
+  /// system's ephemeral ports begin.
   private static int port() {
     var random = new Random();
     while (true) {

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What docs/internals/scale.md says works today, with its configuration.
+/// Tests the setup that docs/internals/scale.md describes as working today, using the configuration
+/// from that page.
 @Tag("cluster")
 class TwoClustersTest {
   @TempDir Path folder;
@@ -49,7 +50,7 @@ class TwoClustersTest {
       }
       second.api("n1").get("/api/v1/clients/2-pump").is(200);
       first.api("n1").get("/api/v1/clients/2-pump").is(404);
-      second.stop("n1"); // it has created the cluster, so it runs the bridge
+      second.stop("n1"); // n1 created the cluster, so it runs the bridge
 
       try (MqttSocket backEnd = connect("back-end")) {
         backEnd.publish("device/1/pump", "for 1", 2);

@@ -28,9 +28,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A rolling upgrade from each earlier cluster format. This build plays the earlier one too, on
-/// data that is marked as older. `testing/system-tests/upgrade` takes the real build for the last
-/// format.
+/// Tests a rolling upgrade from each earlier cluster format. This build also simulates the earlier
+/// version, by running on data that is marked with the older format. `testing/system-tests/upgrade`
+/// uses the real earlier build for the last of these formats.
 @Tag("cluster")
 class UpgradeTest {
   private static final ConfigurationSchema SCHEMA = new ConfigurationSchema(Plugins.onClassPath());
@@ -127,7 +127,7 @@ class UpgradeTest {
     change(api, "'limits.topic-alias': 7").is(200);
   }
 
-  /// An old node stumbles over the name of a key, whatever its value is.
+  /// An old node fails on the name of an unknown setting, regardless of its value.
   private static void refusesNewKeysThatChangeNothing(Api api) {
     String sink = "'telemetry.sinks.h': {'type': 'http', 'url': 'http://127.0.0.1:1'";
     List<String> settings = new ArrayList<>();
@@ -160,15 +160,16 @@ class UpgradeTest {
           membership,
           Files.readString(membership)
               .replace("\n0 6\n", format == 1 ? "\n0\n" : "\n0 " + format + "\n"));
-      Files.delete(cluster.home().resolve(name + "/membership")); // older versions have no copy
+      // older versions do not write this copy
+      Files.delete(cluster.home().resolve(name + "/membership"));
       Files.writeString(storeFormat(name), storeFormatOf(format) + "\n");
     }
     cluster.create(ALL);
   }
 
-  /// Afterwards, every node takes messages.
+  /// Restarts a node, and then checks that every node accepts messages.
   ///
-  /// @param build null: this one
+  /// @param build the `relais` command of another build, or null for this build
   private void restart(String name, @Nullable Path build) {
     cluster.stop(name);
     cluster.useBuild(build);

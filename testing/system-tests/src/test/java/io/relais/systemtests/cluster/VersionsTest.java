@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 class VersionsTest {
-  /// Answers like a node of a much later version.
+  /// Starts a server that responds like a node of a much later version.
   private static ServerSocket laterNode() throws IOException {
     var server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     Thread.ofVirtual()

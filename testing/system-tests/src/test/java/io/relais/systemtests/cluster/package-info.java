@@ -1,4 +1,4 @@
-/// Several nodes that share a log, and are one broker.
+/// Tests of several nodes that share a log and act as one broker.
 @NullMarked
 package io.relais.systemtests.cluster;
 

@@ -40,15 +40,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Answers to clients without permission: log-ins, enhanced authentication, refused topics, and how
-/// much the server explains.
+/// Tests the responses to clients without permission: logins, enhanced authentication, refused
+/// topics, and how much detail the server includes.
 @AlsoInTenant
 class AccessConformanceTest {
   private static final String METHOD = "THREE-STEPS";
 
-  /// Knows the user `user` with the password `right`, does not decide about clients without
-  /// credentials, and has an authentication method with two questions whose answers are `one` and
-  /// `two`.
+  /// Accepts the user `user` with the password `right`, and abstains for clients without
+  /// credentials. Its authentication method has two challenges, with the responses `one` and `two`.
   private record Gatekeeper() implements AuthenticationSource {
     @Override
     public String name() {
@@ -73,7 +72,7 @@ class AccessConformanceTest {
     }
   }
 
-  /// Owner: the connection whose exchange it is.
+  /// Owner: the connection that runs this exchange.
   private static final class TwoQuestions implements AuthenticationSource.Exchange {
     private int steps;
 
@@ -95,7 +94,7 @@ class AccessConformanceTest {
     return given != null && Arrays.equals(expected.getBytes(UTF_8), given);
   }
 
-  /// Nobody may touch topics and filters that end in `/denied`.
+  /// Denies all topics and filters that end in `/denied`.
   private static final Policy POLICY =
       new Policy() {
         @Override
@@ -248,8 +247,8 @@ class AccessConformanceTest {
         .containsExactly(ReasonCode.GRANTED_QOS_1, refused, ReasonCode.GRANTED_QOS_2);
   }
 
-  /// Makes the server refuse or miss something in each kind of packet that could explain itself,
-  /// and gives what came.
+  /// Provokes an error in each type of acknowledgement that can carry a reason string, and returns
+  /// those packets.
   private List<Packet> failures(UnaryOperator<Connecting> customizer) {
     String topic = clients.topic();
     MqttSocket socket = clients.connected(MQTT_5, customizer);
@@ -324,7 +323,7 @@ class AccessConformanceTest {
         options ->
             options.username("user").password("wrong").property(Property.MAXIMUM_PACKET_SIZE, 8L));
 
-    // The client checks the size: five bytes fit, an explanation does not.
+    // The client checks the size: the five-byte CONNACK fits, but a reason string would not.
     socket.expectRefused(BAD_USER_NAME_OR_PASSWORD, NOT_AUTHORIZED);
   }
 

@@ -32,15 +32,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// When acknowledgements leave and what they say: levels by configuration, and `relais-ack`.
+/// Tests when acknowledgements are sent and which level they report, for levels set in the
+/// configuration and with `relais-ack`.
 ///
-/// Whether an ack waited for the store shows when a PINGREQ comes along with the PUBLISH: the
-/// answer of the store cannot arrive before both were read, so an ack that waits for it leaves
-/// behind the PINGRESP, and any other before it.
+/// To see whether an ack waits for the store, a test sends a PINGREQ together with the PUBLISH. The
+/// store cannot respond before both packets have been read. An ack that waits for the store
+/// therefore follows the PINGRESP, and any other ack precedes it.
 class AckLevelTest {
   private static final Packet PING = new Packet.Pingreq();
 
-  /// Where the state is, and what acks may say there of a message that is kept.
+  /// The type of store, with the highest level that an ack can report for a message stored in it.
   enum Store {
     MEMORY("received"),
     DISK("persisted");
@@ -64,7 +65,7 @@ class AckLevelTest {
     onDisk = start("store=disk", "data=" + folder);
   }
 
-  /// Listeners 0 and 1 go by `mqtt.acknowledge`, 2 and 3 have levels of their own.
+  /// Listeners 0 and 1 use `mqtt.acknowledge`. Listeners 2 and 3 have their own levels.
   private static EmbeddedRelais start(String... store) {
     List<String> settings = new ArrayList<>(List.of(store));
     settings.addAll(
@@ -110,7 +111,7 @@ class AckLevelTest {
     };
   }
 
-  // What the ack says
+  // Which level the ack reports
 
   @ParameterizedTest
   @EnumSource
@@ -225,7 +226,7 @@ class AckLevelTest {
     assertThat(levels(first.properties()))
         .isEqualTo(version.isV5() ? List.of("persisted") : List.of());
     assertThat(levels(second.properties())).isEqualTo(version.isV5() ? List.of("?") : List.of());
-    publisher.expectSilence(); // QoS 0 has no ack to say anything
+    publisher.expectSilence(); // QoS 0 has no ack that could report a level
   }
 
   @Test
@@ -241,7 +242,7 @@ class AckLevelTest {
     assertThat(refusal.properties().userProperties()).isEmpty();
   }
 
-  // When it leaves
+  // When the ack is sent
 
   @EachVersion
   void by_default_the_ack_of_a_kept_message_waits_for_the_store(ProtocolVersion version) {
@@ -391,7 +392,7 @@ class AckLevelTest {
     publisher.expectSilence();
   }
 
-  // What becomes of the message
+  // What happens to the message
 
   @EachVersion
   void a_message_takes_the_same_way_at_every_level(ProtocolVersion version) {
@@ -446,13 +447,14 @@ class AckLevelTest {
     long dropped = inMemory.count(Counter.DROPPED_QUEUE_FULL);
 
     publisher.publish(topic, "too many", 1).publish(topic, "too many", 2);
-    publisher.publishRetained(clients.topic(), "", 1); // waits for the store behind them
+    // waits until the store has handled the earlier messages
+    publisher.publishRetained(clients.topic(), "", 1);
 
     assertThat(inMemory.count(Counter.DROPPED_QUEUE_FULL) - dropped).isEqualTo(2);
     publisher.expectSilence();
   }
 
-  /// An offline session whose queue has no room left.
+  /// Creates an offline session whose queue is full.
   private void fill(String topic) {
     MqttSocket offline =
         clients.connected(MQTT_3_1_1, options -> options.persistent()).subscribe(topic, 1);
@@ -498,7 +500,8 @@ class AckLevelTest {
         .toList();
   }
 
-  /// The properties of the PUBACK or PUBREC; the exchange is completed.
+  /// Publishes a message, completes its QoS exchange, and returns the properties of the PUBACK or
+  /// PUBREC.
   private static Properties answer(MqttSocket publisher, Packet.Publish publish) {
     publisher.send(publish);
     if (publish.qos() == 1) {

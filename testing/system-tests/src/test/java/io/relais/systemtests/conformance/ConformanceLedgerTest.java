@@ -12,7 +12,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Holds the statements of the standards, the tests and the marks in code together.
+/// Checks that the normative statements of the MQTT standards, the tests, and the references in the
+/// code are consistent.
 @Tag("repository")
 class ConformanceLedgerTest {
   static final String WRITE = "./relais test ConformanceLedgerTest -Drelais.write=true";

@@ -34,10 +34,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// CONNECT and CONNACK: what is accepted, what is refused and how.
+/// Tests CONNECT and CONNACK: which connections are accepted, and how the others are refused.
 @AgainstBroker
 class ConnectConformanceTest {
-  /// In 3.x nothing may come before the close; in 5.0 a CONNACK that says why.
+  /// Expects a refusal. In MQTT 3.x, the server must close the connection without sending anything.
+  /// In 5.0, it may first send a CONNACK with the reason.
   private static void refusedAsMalformed(MqttSocket socket) {
     socket.expectRefused(MALFORMED_PACKET, PROTOCOL_ERROR);
   }
@@ -571,7 +572,8 @@ class ConnectConformanceTest {
 
     socket.connect(clients.id(), options -> options.persistent());
 
-    // The client reads strictly: reserved bits, the code's table, the length of the properties.
+    // The test client parses strictly, and checks the reserved bits, the reason code and the
+    // property length.
     socket.expectSilence();
   }
 

@@ -24,7 +24,7 @@ import io.relais.testkit.SinceVersion311;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What a broken packet of a connected client leads to, and how connections end.
+/// Tests how the server handles invalid packets from a connected client, and how connections end.
 @AgainstBroker
 class ErrorsConformanceTest {
   private static void refused(ProtocolVersion version, Clients clients, String... packets) {
@@ -218,7 +218,7 @@ class ErrorsConformanceTest {
             new Bytes().raw("02 00000001 02 00000001"), // Message Expiry Interval twice
             new Bytes().raw("11 00000001"), // Session Expiry Interval
             new Bytes().raw("24 01"), // Maximum QoS
-            new Bytes().raw("80 01"), // an identifier that is not minimal
+            new Bytes().raw("80 01"), // an identifier that is not minimally encoded
             new Bytes().raw("26 0001 61")); // a user property without its value
 
     for (Bytes properties : wrong) {

@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/// What each side of MQTT 5.0 may ask of the other: windows, packet sizes and topic aliases.
+/// Tests the limits that each side can impose on the other in MQTT 5.0: Receive Maximum, packet
+/// size and topic aliases.
 @AgainstBroker
 class FlowConformanceTest {
   private static MqttSocket withWindow(Clients clients, int receiveMaximum) {
@@ -40,7 +41,8 @@ class FlowConformanceTest {
       publisher.publish(topic, String.valueOf(i), i % 2 + 1);
     }
 
-    // QoS 1, 2, 1, 2, 1: two at once, then one for each PUBACK or PUBCOMP.
+    // The messages have QoS 1, 2, 1, 2, 1. Two arrive at once, then one after each PUBACK or
+    // PUBCOMP.
     Packet.Publish first = subscriber.expectPublish();
     Packet.Publish second = subscriber.expectPublish();
     subscriber.expectSilence();
@@ -158,7 +160,7 @@ class FlowConformanceTest {
             .properties()
             .longValue(Property.MAXIMUM_PACKET_SIZE, 268_435_460);
 
-    // The fixed header alone tells.
+    // The fixed header alone shows that the packet is too large.
     socket.send(new Bytes().u8(0x30).variable(Math.toIntExact(maximum)).toArray());
 
     socket.expectRefused(ReasonCode.PACKET_TOO_LARGE);
@@ -242,8 +244,8 @@ class FlowConformanceTest {
     socket.expectRefused(ReasonCode.PROTOCOL_ERROR, ReasonCode.TOPIC_ALIAS_INVALID);
   }
 
-  /// Publishes on ten topics, twice each, and gives the aliases that came to the subscriber; checks
-  /// that each message is on the right topic.
+  /// Publishes twice to each of ten topics, and returns the aliases that the subscriber received.
+  /// Also checks that each message has the right topic.
   private static List<Integer> aliasesToward(Clients clients, MqttSocket subscriber) {
     String topic = clients.topic();
     subscriber.subscribe(topic + "/#", 0);

@@ -20,14 +20,14 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/// Receive Maximum: how many messages of QoS 1 and 2 may be on their way at once.
+/// Tests Receive Maximum, which limits how many QoS 1 and 2 messages may be in flight at once.
 @AgainstBroker
 class FlowControlConformanceTest {
   private static UnaryOperator<Connecting> receiving(int receiveMaximum) {
     return options -> options.property(Property.RECEIVE_MAXIMUM, receiveMaximum);
   }
 
-  /// Sessions that end with the connection and sessions that are kept.
+  /// Returns the connect options for a transient session and for a persistent session.
   private static List<UnaryOperator<Connecting>> bothKinds(int receiveMaximum) {
     return List.of(
         receiving(receiveMaximum),

@@ -24,8 +24,8 @@ import java.net.SocketTimeoutException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What a client sends right before it closes its connection counts, also while the broker is busy
-/// with something that it sent before.
+/// Checks that the broker handles the packets that a client sends right before closing its
+/// connection, even if it is still busy with that client's earlier packets.
 @AgainstBroker
 class LastWordsTest {
   private static final Packet DISCONNECT =
@@ -89,14 +89,14 @@ class LastWordsTest {
     }
   }
 
-  /// @return whether the broker closes before the socket's time-out
+  /// @return whether the broker closes the connection before the socket's read timeout
   private static boolean isClosedAfter(Socket socket, byte next) throws IOException {
     try {
       socket.getOutputStream().write(next);
       return socket.getInputStream().read() < 0;
     } catch (SocketTimeoutException _) {
       return false;
-    } catch (SocketException _) { // reset
+    } catch (SocketException _) { // the connection was reset
       return true;
     }
   }

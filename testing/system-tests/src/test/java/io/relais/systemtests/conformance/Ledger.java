@@ -25,15 +25,15 @@ import java.util.stream.Stream;
 import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/// The statements of the standards joined with the tests that show them and the places in code that
-/// obey them.
+/// Links the normative statements of the MQTT standards to the tests that verify them and the
+/// classes that implement them.
 ///
-/// Owner: the thread that reads; not changed afterwards.
+/// Owner: the thread that loads the ledger. It is not changed afterwards.
 final class Ledger {
   private static final Pattern MARK =
       Pattern.compile("(v3: ?\\[?)?(MQTT-\\d+\\.\\d+\\.\\d+-\\d+|MQIsdp-\\d+)");
 
-  /// A standard as the ledger lists it.
+  /// An MQTT standard, with the file that lists its statements and the prefix of their IDs.
   private record Standard(String title, String file, String prefix) {}
 
   private static final List<Standard> STANDARDS =
@@ -42,9 +42,11 @@ final class Ledger {
           new Standard("MQTT 3.1.1", "mqtt-3.1.1.tsv", "v3:"),
           new Standard("MQTT 3.1", "mqtt-3.1.tsv", ""));
 
-  /// @param id as marks and annotations have it, so with `v3:` for 3.1.1
-  /// @param obliged `server`, `client` or `both`
-  /// @param test what a test on a server looks like; from `n/a` on, what stands in its way
+  /// @param id the ID as written in code references and annotations, with the prefix `v3:` for
+  ///   3.1.1
+  /// @param obliged who must comply: `server`, `client` or `both`
+  /// @param test how to test the statement on a server, or `n/a` followed by the reason why that is
+  ///   impossible
   record Statement(String id, String obliged, String packet, String paraphrase, String test) {
     boolean obligesServer() {
       return !obliged.equals("client");
@@ -59,19 +61,20 @@ final class Ledger {
   final Map<String, List<Statement>> standards = new LinkedHashMap<>();
   final SortedMap<String, Statement> statements = new TreeMap<>();
 
-  /// Ids with the tests that name them, as `ConnectConformanceTest.a_sentence`.
+  /// The tests that cite each statement, by statement ID, in the form
+  /// `ConnectConformanceTest.a_sentence`.
   final SortedMap<String, SortedSet<String>> tests = new TreeMap<>();
 
-  /// Methods that carry `@Conforms` and are no tests.
+  /// Methods that have `@Conforms` but are not tests.
   final List<String> notTests = new ArrayList<>();
 
-  /// Ids with the classes of the program whose source names them.
+  /// The product classes whose source cites each statement, by statement ID.
   final SortedMap<String, SortedSet<String>> marks = new TreeMap<>();
 
-  /// Ids with the reason why no test shows them.
+  /// The reason why a statement has no test, by statement ID.
   final Map<String, String> waivers = new LinkedHashMap<>();
 
-  /// Ids whose tests are still to be written.
+  /// The IDs of statements whose tests have not been written yet.
   final SortedSet<String> missing = new TreeSet<>();
 
   Ledger() {
@@ -159,7 +162,7 @@ final class Ledger {
   private void findMarks() {
     for (String module : modules()) {
       Path sources = root.resolve(module).resolve("src/main/java");
-      // The test kit names statements too, but obeys none.
+      // The test kit cites statements too, but implements none.
       if (module.equals("testing/testkit") || !Files.isDirectory(sources)) {
         continue;
       }
@@ -200,7 +203,7 @@ final class Ledger {
     }
   }
 
-  /// Ids that oblige a server and have neither a test nor a waiver.
+  /// Returns the IDs of the statements that apply to servers and have neither a test nor a waiver.
   SortedSet<String> untested() {
     SortedSet<String> untested = new TreeSet<>();
     for (Statement statement : statements.values()) {
@@ -229,7 +232,7 @@ final class Ledger {
     return text.toString();
   }
 
-  /// The whole of docs/conformance.md.
+  /// Returns the full text of docs/conformance.md.
   String render() {
     StringBuilder page = new StringBuilder();
     page.append(

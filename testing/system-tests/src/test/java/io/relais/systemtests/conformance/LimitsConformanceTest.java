@@ -20,7 +20,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Statements of the standard that only a server with limits can show.
+/// Tests the statements of the standard that can only be verified on a server with limits.
 @AlsoInTenant
 class LimitsConformanceTest {
   @RegisterExtension

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The order between QoS levels, which MQTT leaves open and applications rely on.
+/// Tests the order of messages with different QoS levels, which MQTT does not specify but
+/// applications rely on.
 @AgainstBroker
 class MessageOrderTest {
   @Test

@@ -20,7 +20,7 @@ import io.relais.testkit.MqttSocket;
 import io.relais.testkit.Wire;
 import org.junit.jupiter.api.Test;
 
-/// Maximum Packet Size, of the client and of the server.
+/// Tests the Maximum Packet Size of the client and of the server.
 @AgainstBroker
 class PacketSizeConformanceTest {
   private static final int SMALL = 64;

@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// PUBLISH: its flags, retained messages, and what of it reaches subscribers.
+/// Tests PUBLISH: its flags, retained messages, and which of its fields reach subscribers.
 @AgainstBroker
 class PublishConformanceTest {
   @EachVersion
@@ -324,7 +324,7 @@ class PublishConformanceTest {
 
     publisher.publish(topic + "/a", "x", 2);
 
-    // One copy at QoS 2, or one for each subscription: both are fine.
+    // The standard allows either one copy at QoS 2 or one copy per subscription.
     Packet.Publish message = subscriber.receive();
     int highest = message.qos() == 2 ? 2 : subscriber.receive().qos();
     assertThat(highest).isEqualTo(2);
@@ -463,7 +463,8 @@ class PublishConformanceTest {
 
     publisher.publish(topic + "/a", "x", 1);
 
-    // One copy with both, or a copy for each subscription with its own.
+    // The standard allows either one copy with both identifiers, or one copy per subscription with
+    // that subscription's identifier.
     List<Integer> identifiers = new ArrayList<>(identifiers(subscriber.receive()));
     if (identifiers.size() < 2) {
       identifiers.addAll(identifiers(subscriber.receive()));

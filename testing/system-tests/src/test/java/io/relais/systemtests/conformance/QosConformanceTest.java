@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// The flows of QoS 1 and 2 in both directions, resending, and the order of messages.
+/// Tests the QoS 1 and 2 flows in both directions, resending, and message order.
 @AgainstBroker
 class QosConformanceTest {
   private static final int HELD = 10;
@@ -335,7 +335,8 @@ class QosConformanceTest {
     publisher.sendPubrel(9);
     publisher.expectAck(PacketType.PUBCOMP, 9);
 
-    // Delivery at PUBLISH has begun in time; delivery at PUBREL would have come too late.
+    // A server that delivers on PUBLISH has started the delivery in time. A server that delivers on
+    // PUBREL finds the message expired.
     subscriber.sendPing();
     if (subscriber.expectPacket() instanceof Packet.Publish message) {
       subscriber.expect(Packet.Pingresp.class);
@@ -393,7 +394,7 @@ class QosConformanceTest {
     subscriber.receive();
     subscriber.sendPubrec(4242);
 
-    // The client refuses reasons that do not stand in a packet's table.
+    // The test client rejects reason codes that the standard does not list for the packet type.
     Packet.Pubrel pubrel = subscriber.expect(Packet.Pubrel.class);
     assertThat(pubrel.reason()).isEqualTo(PACKET_IDENTIFIER_NOT_FOUND);
   }
@@ -448,7 +449,7 @@ class QosConformanceTest {
       MqttSocket subscriber = clients.connected(version).subscribe(topic, qos);
       MqttSocket publisher = clients.connected(version);
 
-      // Windows of 10 messages, so that no side has to have a larger one.
+      // Send in batches of 10 messages, so that neither side needs a larger in-flight window.
       for (int from = 0; from < count; from += HELD) {
         List<Packet> window = new ArrayList<>();
         for (int i = from; i < from + HELD; i++) {
@@ -488,7 +489,7 @@ class QosConformanceTest {
     MqttSocket again = clients.open(MQTT_3_1);
     again.connect(id, options -> options.persistent());
 
-    // The client reads strictly: a PUBREL begins with 62 and nothing else.
+    // The test client parses strictly: the first byte of a PUBREL must be exactly hex 62.
     again.expectAck(PacketType.PUBREL, packetId);
   }
 

@@ -5,10 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.relais.protocol.ProtocolVersion;
 import io.relais.testkit.Bytes;
 
-/// Packets by hand, with strings given as bytes, so that anything can be wrong in them. What a
-/// method does not take is right: lengths, and an empty property block in 5.0.
+/// Builds packets by hand, with strings given as bytes, so that tests can make any part invalid.
+/// Parts that a method has no parameter for are valid: the lengths, and an empty property block in
+/// MQTT 5.0.
 final class Raw {
-  /// Byte sequences that are no UTF-8: an overlong U+0000, a surrogate, a byte that never stands.
+  /// Byte sequences that are not valid UTF-8: an overlong U+0000, a surrogate, a byte that never
+  /// occurs in UTF-8, and a truncated sequence.
   static final byte[][] NOT_UTF8 = {
     Bytes.hex("61 c0 80"), Bytes.hex("ed a0 80"), Bytes.hex("61 ff"), Bytes.hex("61 e2 82")
   };
@@ -17,8 +19,8 @@ final class Raw {
 
   private Raw() {}
 
-  /// @param flags of the variable header
-  /// @param payload from the client id on
+  /// @param flags the connect flags in the variable header
+  /// @param payload the payload, starting with the client id
   static byte[] connect(ProtocolVersion version, int flags, Bytes payload) {
     return connect(version, version.protocolName(), version.level(), flags, payload);
   }
@@ -28,7 +30,7 @@ final class Raw {
     return noProperties(body, version).raw(payload.toArray()).packet(0x10);
   }
 
-  /// A CONNECT of 5.0 with a property block of this content.
+  /// Builds an MQTT 5.0 CONNECT whose property block contains the given bytes.
   static byte[] connect(Bytes properties, String clientId) {
     return new Bytes()
         .string("MQTT")
@@ -41,7 +43,7 @@ final class Raw {
         .packet(0x10);
   }
 
-  /// @param packetId left out at QoS 0
+  /// @param packetId the packet id, which is omitted at QoS 0
   static byte[] publish(
       ProtocolVersion version, int firstByte, byte[] topic, int packetId, String payload) {
     Bytes body = new Bytes().binary(topic);
@@ -51,7 +53,7 @@ final class Raw {
     return noProperties(body, version).raw(payload.getBytes(UTF_8)).packet(firstByte);
   }
 
-  /// A PUBLISH of 5.0 at QoS 0 with a property block of this content.
+  /// Builds an MQTT 5.0 PUBLISH at QoS 0 whose property block contains the given bytes.
   static byte[] publish(String topic, Bytes properties, String payload) {
     return new Bytes()
         .string(topic)
@@ -73,7 +75,7 @@ final class Raw {
     return noProperties(new Bytes().u16(packetId), version).binary(filter).packet(firstByte);
   }
 
-  /// The property block that is empty in 5.0 and absent in 3.x.
+  /// Appends an empty property block in MQTT 5.0, and nothing in 3.x.
   static Bytes noProperties(Bytes to, ProtocolVersion version) {
     return version.isV5() ? to.u8(0) : to;
   }

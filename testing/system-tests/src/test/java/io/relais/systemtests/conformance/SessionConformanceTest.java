@@ -20,10 +20,11 @@ import java.time.Duration;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
-/// Sessions: which begin, which are taken up again, what they keep and when they end.
+/// Tests when a session is created or resumed, what it keeps, and when it ends.
 @AgainstBroker
 class SessionConformanceTest {
-  /// A session with a subscription at QoS 1 whose client has left.
+  /// Creates a persistent session with a QoS 1 subscription, disconnects, and returns the client
+  /// id.
   private static String leftSession(ProtocolVersion version, Clients clients, String topic) {
     String id = clients.id();
     MqttSocket socket = clients.open(version);

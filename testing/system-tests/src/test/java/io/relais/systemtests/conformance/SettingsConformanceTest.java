@@ -20,7 +20,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// A server with unusual settings announces them to clients, and keeps to them.
+/// Checks that a server with non-default settings announces them to clients and enforces them.
 @AlsoInTenant
 class SettingsConformanceTest {
   @RegisterExtension
@@ -58,7 +58,7 @@ class SettingsConformanceTest {
     socket.expectRefused(Duration.ofSeconds(4), ReasonCode.KEEP_ALIVE_TIMEOUT);
   }
 
-  /// As the setting's description says: the id of the client follows the prefix.
+  /// As the setting's description specifies, the value is the prefix followed by the client id.
   @Test
   void response_information_is_a_prefix_of_the_clients_own() {
     String id = clients.id();

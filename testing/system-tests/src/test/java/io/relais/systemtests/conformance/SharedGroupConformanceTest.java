@@ -21,8 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The groups of shared subscriptions [section 4.8.2]: who is in them and what each gets; Relais
-/// serves them to clients of 3.x as well.
+/// Tests the groups of shared subscriptions [section 4.8.2]: who is a member, and which messages
+/// each member receives. Relais also offers shared subscriptions to MQTT 3.x clients.
 @AgainstBroker
 class SharedGroupConformanceTest {
   @Test
@@ -64,7 +64,7 @@ class SharedGroupConformanceTest {
         .containsExactlyInAnyOrderElementsOf(all);
   }
 
-  /// All messages of the members of a group, up to now.
+  /// Returns the payloads of all messages that the two group members have received so far.
   private static List<String> shared(
       MqttSocket firstMember, MqttSocket secondMember, MqttSocket publisher) {
     List<String> received = new ArrayList<>();
@@ -92,7 +92,8 @@ class SharedGroupConformanceTest {
     for (int i = 0; i < 5; i++) {
       publisher.publish(topic, "" + i, 1);
     }
-    Packet.Publish first = slow.expectPublish(); // and is not acknowledged, so the rest waits
+    // never acknowledged, so the other messages have to wait
+    Packet.Publish first = slow.expectPublish();
     MqttSocket other = clients.connected(MQTT_5).subscribe("$share/g/" + topic, 1);
 
     slow.cut();
@@ -116,7 +117,7 @@ class SharedGroupConformanceTest {
       publisher.publish(topic + "/" + i, "x", 0);
     }
 
-    // In turn, by default.
+    // By default, messages are distributed round-robin.
     for (int i = 0; i < 25; i++) {
       firstMember.receive();
       secondMember.receive();
@@ -179,8 +180,8 @@ class SharedGroupConformanceTest {
     leaves.expectNothingFrom(publisher);
   }
 
-  /// A member of a group of its own making that has a message of QoS 2 and has not answered it, and
-  /// another one that came after the message.
+  /// A new group with two members. `first` has received a QoS 2 message but has not acknowledged
+  /// it, and `second` joined after the message was sent.
   private record Interrupted(
       String id, MqttSocket first, Packet.Publish message, MqttSocket second, String farewell) {}
 

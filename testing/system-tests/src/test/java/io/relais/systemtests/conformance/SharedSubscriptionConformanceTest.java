@@ -47,7 +47,8 @@ class SharedSubscriptionConformanceTest {
     }
   }
 
-  /// The payloads that came before a marker of the publisher on a topic of the subscriber's own.
+  /// Publishes a marker on a topic that is unique to the subscriber, and returns the payloads that
+  /// arrive before the marker.
   private static List<String> untilMarker(MqttSocket subscriber, MqttSocket publisher) {
     String marker = "marker/" + System.nanoTime();
     subscriber.subscribe(marker, 0);
@@ -110,7 +111,7 @@ class SharedSubscriptionConformanceTest {
     assertThat(seen).isEqualTo(10);
   }
 
-  /// Two members with persistent sessions, of whom the first message went to one.
+  /// Two members with persistent sessions. The first message was delivered to `chosen`.
   private record Group(MqttSocket chosen, String chosenId, MqttSocket other, int packetId) {}
 
   private static Group group(Clients clients, String topic, long expirySeconds, int qos) {
@@ -122,7 +123,7 @@ class SharedSubscriptionConformanceTest {
       members.add(member.subscribe("$share/g/" + topic, 2));
     }
     clients.connected(MQTT_5).publish(topic, "once", qos);
-    // Whoever answers its ping with a message before was chosen.
+    // The chosen member is the one that receives a message before its PINGRESP.
     long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
     for (int i = 0; System.nanoTime() < endNanos; i++) {
       MqttSocket member = members.get(i % 2);

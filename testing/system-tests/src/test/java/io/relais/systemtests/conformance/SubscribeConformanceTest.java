@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// SUBSCRIBE and UNSUBSCRIBE, their acks, and the options of 5.0.
+/// Tests SUBSCRIBE and UNSUBSCRIBE, their acks, and the subscription options of MQTT 5.0.
 @AgainstBroker
 class SubscribeConformanceTest {
   @EachVersion
@@ -195,7 +195,8 @@ class SubscribeConformanceTest {
     assertThat(retained).isEqualTo(11);
   }
 
-  /// A client that subscribes twice gets the retained message this often: at the first times.
+  /// Subscribes twice, and checks that only the first `expected` subscriptions deliver the retained
+  /// message.
   private static void expectRetainedAtTwoSubscribes(Clients clients, int handling, int expected) {
     String topic = clients.topic();
     MqttSocket publisher = clients.connected(MQTT_5).publishRetained(topic, "kept", 1);

@@ -18,8 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Subscriptions while something else changes: what is retained, other subscriptions of the client,
-/// or its connection.
+/// Tests subscribing during a concurrent change to the retained messages, the client's other
+/// subscriptions, or its connection.
 @AgainstBroker
 class SubscribeUnderChangeTest {
   @Test
@@ -75,7 +75,7 @@ class SubscribeUnderChangeTest {
   void retained_messages_come_although_another_filter_is_given_up_meanwhile(Clients clients) {
     String topic = clients.topic();
     MqttSocket publisher = clients.connected(MQTT_5);
-    for (int i = 0; i < 1_500; i++) { // more than are read at once
+    for (int i = 0; i < 1_500; i++) { // more than the broker reads in one batch
       publisher.publishRetained(topic + "/many/" + i, "x", 0);
     }
     publisher.publishRetained(topic + "/one", "kept", 1);
@@ -87,7 +87,7 @@ class SubscribeUnderChangeTest {
         new Packet.Unsubscribe(3, Properties.NONE, List.of(topic + "/many/+")));
 
     String last = "";
-    while (!last.equals("kept")) { // or the test's patience ends
+    while (!last.equals("kept")) { // or until the read times out
       if (subscriber.expectPacket() instanceof Packet.Publish got) {
         last = text(got);
       }

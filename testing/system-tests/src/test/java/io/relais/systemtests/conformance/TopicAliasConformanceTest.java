@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Topic aliases, those of clients and those of the server.
+/// Tests topic aliases that are assigned by clients and by the server.
 @AgainstBroker
 class TopicAliasConformanceTest {
   private static Packet.Publish aliased(String topic, int alias, String payload, int qos, int id) {
@@ -42,7 +42,7 @@ class TopicAliasConformanceTest {
     return connack.properties().intValue(Property.TOPIC_ALIAS_MAXIMUM, 0);
   }
 
-  // Toward the server
+  // From client to server
 
   @Test
   @Conforms("MQTT-3.3.2-12")
@@ -114,9 +114,10 @@ class TopicAliasConformanceTest {
     socket.expectRefused(MALFORMED_PACKET, PROTOCOL_ERROR, TOPIC_NAME_INVALID);
   }
 
-  // From the server
+  // From server to client
 
-  /// What one connection learned of the server's aliases; checks each message against the rules.
+  /// Tracks the aliases that the server has assigned on one connection, and checks that each
+  /// message follows the alias rules.
   private static final class Learned {
     private final int most;
     private final Map<Integer, String> topics = new HashMap<>();

@@ -16,10 +16,10 @@ import io.relais.testkit.MqttSocket;
 import io.relais.testkit.SinceVersion311;
 import java.util.List;
 
-/// Which filters match which topics, and which are none.
+/// Tests which filters match which topics, and which filters are invalid.
 @AgainstBroker
 class TopicConformanceTest {
-  /// @param filter below a topic of the test
+  /// @param filter the filter, which is appended to the test's unique topic
   private record Row(String filter, List<String> matching, List<String> others) {}
 
   private static final List<Row> TABLE =
@@ -84,7 +84,8 @@ class TopicConformanceTest {
     assertThat(named.expectPublish().topic()).isEqualTo("$t/" + topic);
     assertThat(below.receive().topic()).startsWith("$t/");
     assertThat(level.expectPublish().topic()).isEqualTo("t/" + topic);
-    // Other tests publish as well, and all of it comes here; what begins with $ must not.
+    // This subscriber also receives the messages of other tests. None of their topics may start
+    // with $.
     String got;
     do {
       got = all.receive().topic();

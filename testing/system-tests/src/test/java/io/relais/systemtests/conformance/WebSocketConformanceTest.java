@@ -70,7 +70,7 @@ class WebSocketConformanceTest {
 
     connected(version).publish(topic, "x", 2);
 
-    // The client refuses every other kind of data frame.
+    // The test client rejects data frames that are not binary.
     assertThat(text(subscriber.receive())).isEqualTo("x");
     subscriber.disconnect();
   }
@@ -103,7 +103,7 @@ class WebSocketConformanceTest {
     assertThat(types).containsExactlyInAnyOrder(2, 13, 9, 3, 4, 13, 3, 3, 4, 13);
   }
 
-  /// Of the packet with which these bytes begin.
+  /// Returns the length of the first packet in `bytes`.
   private static int packetLength(byte[] bytes) {
     int remaining = 0;
     int at = 1;

@@ -57,7 +57,8 @@ class WebSocketConnectionConformanceTest {
     return Wire.encode(new Connecting(version, clients.id()).packet(), version);
   }
 
-  /// Reads data frames until so many bytes of MQTT are there; each has to be binary.
+  /// Reads data frames until at least `length` bytes of MQTT data have arrived. Every frame must be
+  /// binary.
   private static byte[] read(WebSocketClient client, int length) throws IOException {
     ByteArrayOutputStream data = new ByteArrayOutputStream();
     while (data.size() < length) {

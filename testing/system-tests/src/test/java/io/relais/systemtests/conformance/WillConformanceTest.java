@@ -18,7 +18,7 @@ import io.relais.testkit.MqttSocket;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// Wills, and keep-alive, which is what publishes most of them.
+/// Tests wills, and also keep-alive, because keep-alive timeouts trigger most wills.
 @AgainstBroker
 class WillConformanceTest {
   private static final Properties DELAYED_2_S =
@@ -339,7 +339,7 @@ class WillConformanceTest {
   @Conforms({"MQTT-3.1.2-22", "v3:MQTT-3.1.2-24"})
   void any_packet_keeps_the_connection_open(ProtocolVersion version, Clients clients) {
     MqttSocket socket = clients.connected(version, options -> options.keepAlive(3));
-    Duration pause = Duration.ofMillis(2_400); // two of them are more than the 4.5 s allowed
+    Duration pause = Duration.ofMillis(2_400); // two pauses together exceed the allowed 4.5 s
 
     socket.expectNothingFor(pause);
     socket.expectSilence();

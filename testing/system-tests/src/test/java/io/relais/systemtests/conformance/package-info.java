@@ -1,4 +1,5 @@
-/// Each statement of the standards, shown from outside, and the ledger that keeps count of it.
+/// Black-box tests for each statement of the MQTT standards, and the ledger that tracks their
+/// coverage.
 @NullMarked
 package io.relais.systemtests.conformance;
 

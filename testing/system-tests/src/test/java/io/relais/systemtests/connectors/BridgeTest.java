@@ -51,7 +51,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Bridges between Relais and the real Mosquitto.
+/// Tests bridges between Relais and a real Mosquitto server.
 @Tag("servers")
 class BridgeTest {
   private static final String BOTH =
@@ -335,9 +335,12 @@ class BridgeTest {
     startBridge("");
     MqttSocket local = here().subscribe("#", 1);
     String topic = "0007 74686572652f61";
-    there().send("32 10" + topic + "0001 04 08000123").expect(Packet.Puback.class); // reply to #
-    there().send("32 0e" + topic + "0001 02 0102").expect(Packet.Puback.class); // format 2
-    there().send("30 0d" + topic + "03 080000").publish("there/fine", "1", 1); // reply to nothing
+    // response topic is "#"
+    there().send("32 10" + topic + "0001 04 08000123").expect(Packet.Puback.class);
+    // payload format indicator is 2
+    there().send("32 0e" + topic + "0001 02 0102").expect(Packet.Puback.class);
+    // response topic is empty
+    there().send("30 0d" + topic + "03 080000").publish("there/fine", "1", 1);
 
     assertThat(next(local)).isEqualTo("here/fine 1 1");
     assertThat(state(api, "bridges", "b").get("rejected").asInt()).isEqualTo(3);
@@ -639,7 +642,7 @@ class BridgeTest {
     soon(
         () ->
             assertThat(relais.administration().store().sizes().retainedMessages())
-                .isEqualTo(3_001)); // with the state of the bridge
+                .isEqualTo(3_001)); // includes the bridge's state message
   }
 
   @Test

@@ -56,14 +56,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.Jedis;
 
-/// Users in the real PostgreSQL, MariaDB, Redis and OpenLDAP. All have the password `secret`.
+/// Tests logins against real PostgreSQL, MariaDB, Redis and OpenLDAP servers. All test users have
+/// the password `secret`.
 @Tag("servers")
 class DirectoriesTest {
-  /// SHA-256 of the password and the salt `pepper`.
+  /// The SHA-256 hash of the password with the salt `pepper`.
   private static final String HASH =
       "37ed63206cdbaf3f6675549dadf40ba61f411d59ec57ec7c12e439a317d5d39b";
 
-  /// A name with the special characters of SQL, DNs and filters.
+  /// A user name with characters that are special in SQL, LDAP DNs and LDAP filters.
   private static final String ODD = "o'd\\d,(*)+é";
 
   private static final String QUERY = "SELECT username, password_hash, salt FROM mqtt_user WHERE ";
@@ -79,7 +80,7 @@ class DirectoriesTest {
   @AutoClose private static RealServer redis;
   @AutoClose private static RealServer slapd;
 
-  /// The target of a referral in LDAP.
+  /// The target of an LDAP referral.
   @AutoClose private static ServerSocket elsewhere;
 
   enum Kind {
@@ -167,7 +168,7 @@ class DirectoriesTest {
             + account("outsider", "outsider", "sales", "secret")
             + account("twin1", "twin1\nuid: twin", "mqtt", "secret")
             + account("twin2", "twin2\nuid: twin", "mqtt", "secret");
-    // GnuTLS cannot read the key as Java writes it.
+    // GnuTLS cannot read the private key in the format that Java writes.
     List<String> convert = List.of("openssl", "ec", "-in", "server.key", "-out", "slapd.key");
     try (var openssl = ServerProcess.start("openssl", convert, folder, _ -> true)) {
       assertThat(openssl.awaitEnd(TIMEOUT)).as(openssl.output()).isZero();
@@ -177,7 +178,7 @@ class DirectoriesTest {
             Files.createDirectory(folder.resolve("slapd")),
             ldapTlsPort,
             entries,
-            "allow bind_anon_dn", // an empty password succeeds, as in Active Directory
+            "allow bind_anon_dn", // a bind with an empty password succeeds, as in Active Directory
             "TLSCertificateFile " + certificates.certificate(),
             "TLSCertificateKeyFile " + folder.resolve("slapd.key"));
   }
@@ -196,7 +197,8 @@ class DirectoriesTest {
     };
   }
 
-  /// @param extraSettings keys of the kind's section, or whole keys that begin with `auth`
+  /// @param extraSettings additional settings, relative to the configuration section for `kind`, or
+  ///   with their full names if they start with `auth`
   private static EmbeddedRelais relais(Kind kind, String... extraSettings) {
     String password = "password=" + PostgresProcess.PASSWORD;
     List<String> keys =
@@ -390,7 +392,7 @@ class DirectoriesTest {
     }
   }
 
-  /// This is the default for a database on another machine.
+  /// Certificate verification is the default for a database on another machine.
   @ParameterizedTest
   @EnumSource(names = {"POSTGRESQL", "MARIADB"})
   void without_a_ca_a_database_needs_a_certificate_that_java_trusts(Kind kind) {

@@ -26,14 +26,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// What the tests of bridges, sinks and sources share.
+/// Shared helpers for the tests of bridges, sinks and sources.
 final class Flows {
   static final String END = "end";
 
   private Flows() {}
 
-  /// Settings for `--set`. A word that ends with a dot is the section of those after it, and a dot
-  /// alone is the top.
+  /// Expands a compact notation into settings for `--set`. A word that ends with a dot is the
+  /// prefix for the words after it, and a lone dot resets the prefix.
   @SuppressWarnings("AnnotateFormatMethod")
   static String[] keys(String words, Object... values) {
     List<String> all = new ArrayList<>();
@@ -72,7 +72,8 @@ final class Flows {
         .is(200);
   }
 
-  /// Publishes the numbers of a range, twenty at a time, and waits for their acknowledgements.
+  /// Publishes the numbers from `from` (inclusive) to `below` (exclusive) in batches of twenty, and
+  /// waits for the acknowledgements.
   static void publish(MqttSocket client, String topic, int qos, int from, int below) {
     for (int first = from; first < below; first += 20) {
       int count = Math.min(20, below - first);
@@ -90,7 +91,7 @@ final class Flows {
     }
   }
 
-  /// The numbers that arrive before [#END], at QoS 0 or 1.
+  /// Returns the numbers that arrive before [#END]. The client must receive them at QoS 0 or 1.
   static List<Integer> drain(MqttSocket client) {
     client.timeout(TIMEOUT);
     return Stream.generate(() -> text(client.receive()))
@@ -103,7 +104,8 @@ final class Flows {
     return IntStream.range(0, below).boxed().toList();
   }
 
-  /// The server listens at 127.0.0.1, which its certificate names, and at 127.0.0.2.
+  /// Checks that the sink verifies the CA and the host name. The server must listen on 127.0.0.1,
+  /// which is in its certificate, and on 127.0.0.2, which is not.
   static void assertThatTlsChecks(String sink, String scheme, int port, Certificates files) {
     try (var relais =
         EmbeddedRelais.start(
@@ -122,7 +124,8 @@ final class Flows {
     }
   }
 
-  /// A proxy lets the sink log in to the server, and stops reading when a large message comes.
+  /// Checks that the sink reports an error when a write stalls. A proxy forwards the sink's login
+  /// to the server, but stops reading when a large message arrives.
   static void assertThatAStalledWriteFails(String sink, RealServer server) throws IOException {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor();
         var proxy = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -151,7 +154,8 @@ final class Flows {
     }
   }
 
-  /// The server has some records that are too large, and then one that is not.
+  /// Checks that a source with a small heap rejects oversized records and continues. The server
+  /// must hold `tooLarge` oversized records, followed by one normal record.
   static void assertThatASmallHeapSurvives(ProcessCluster nodes, String source, int tooLarge) {
     nodes.startAlone(
         "n",
@@ -163,10 +167,10 @@ final class Flows {
                 .contains("\"received\":1,", "\"rejected\":" + tooLarge + ","));
   }
 
-  /// Publishes the numbers below 999 to `p/good`, with a message in their middle that the sink
-  /// refuses.
+  /// Publishes the numbers below 999 to `p/good`, and halfway through them one message that the
+  /// sink refuses.
   ///
-  /// @return the last failures of the sink
+  /// @return the sink's recent failures
   static String refuseOneOfAThousand(String sink, String topic, String payload) {
     try (var relais =
         EmbeddedRelais.start(
@@ -187,12 +191,12 @@ final class Flows {
     publish(client, "p/good", 1, 500, 999);
   }
 
-  /// Waits until the entry `s` of a list shows a text.
+  /// Waits until the state of the entry named `s` in `list` contains `part`.
   static void awaitState(Api api, String list, String part) {
     soon(() -> assertThat(state(api, list, "s").toString()).contains(Api.json(part)));
   }
 
-  /// Runs a node with the source `s` until it shows a text.
+  /// Runs a node with a source named `s` until the source's state contains `part`.
   static void runSource(Path data, String source, String part) {
     try (var relais =
         EmbeddedRelais.start(

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/// Permissions change in a web service while clients are connected.
+/// Tests permissions that change in a web service while clients are connected.
 class HttpPermissionSourceTest {
   private static final String CACHE = "/api/v1/authorization/cache";
   private static final String RULES = "/api/v1/authorization/rules";
@@ -31,7 +31,7 @@ class HttpPermissionSourceTest {
   private final Set<String> deniedUsers = ConcurrentHashMap.newKeySet();
   private final List<String> requestedUsers = new CopyOnWriteArrayList<>();
 
-  /// Each response about a user whose name begins with `device` takes one permit.
+  /// Each response for a user whose name starts with `device` consumes one permit.
   private final Semaphore deviceResponses = new Semaphore(1_000);
 
   @AutoClose

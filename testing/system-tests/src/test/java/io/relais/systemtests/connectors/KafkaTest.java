@@ -56,7 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Sinks and sources with the real Kafka.
+/// Tests sinks and sources against a real Kafka server.
 @Tag("servers")
 class KafkaTest {
   @TempDir static Path folder;
@@ -176,7 +176,8 @@ class KafkaTest {
     }
   }
 
-  /// The archive has only a part of the JDK, and keeps native libraries outside of their jars.
+  /// The release archive contains only part of the JDK, and keeps native libraries outside their
+  /// jars.
   @Test
   void the_archive_reads_every_compression_over_tls_with_a_password(@TempDir Path home)
       throws Exception {
@@ -257,8 +258,8 @@ class KafkaTest {
                     .start()
                     .waitFor())
             .isZero();
-        // Mosquitto acknowledges first, and saves later. It has saved when it has served another
-        // client.
+        // Mosquitto acknowledges a message before saving it. Once Mosquitto has served another
+        // client, the message is saved.
         try (var clients = new Clients(new BrokerUnderTest.Elsewhere(mosquitto.address()))) {
           clients.connected(MQTT_5).disconnect();
         }

@@ -46,8 +46,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Logins with stand-ins for Active Directory, an issuer of tokens and an HTTP service, and with
-/// costly hashes.
+/// Tests logins against fakes of Active Directory, a token issuer and an HTTP service, and logins
+/// with expensive password hashes.
 class LoginServicesTest {
   @TempDir Path folder;
   private final AtomicInteger binds = new AtomicInteger();

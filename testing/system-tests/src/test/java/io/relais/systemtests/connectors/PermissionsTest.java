@@ -23,7 +23,8 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.args.ClientType;
 import redis.clients.jedis.params.ClientKillParams;
 
-/// In each database, a client may use its own topics, and read the news.
+/// Tests permissions that are stored in databases. In each database, a client may use its own
+/// topics and read the `news` topic.
 @Tag("servers")
 class PermissionsTest {
   private static final String TABLE =

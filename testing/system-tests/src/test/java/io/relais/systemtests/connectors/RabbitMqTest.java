@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Sinks and sources with the real RabbitMQ.
+/// Tests sinks and sources against a real RabbitMQ server.
 @Tag("servers")
 class RabbitMqTest {
   @TempDir static Path folder;

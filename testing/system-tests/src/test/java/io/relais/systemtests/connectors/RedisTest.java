@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.StreamEntryID;
 
-/// Sinks and sources with the real Redis.
+/// Tests sinks and sources against a real Redis server.
 @Tag("servers")
 class RedisTest {
   @TempDir static Path folder;

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The HTTP sink and a webhook, with a service that says no.
+/// Tests the HTTP sink and webhooks against a service that rejects requests.
 class RefusalsTest {
   private static final Pattern NUMBER = Pattern.compile("\"(?:value|payload)\":\"?(-?\\d+)");
 

@@ -16,14 +16,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/// Sends numbers through a sink to a server, and through a source back. The server and Relais are
-/// killed on the way.
+/// Sends numbers to a server through a sink, and reads them back through a source. Both the server
+/// and Relais are killed during the transfer.
 final class RoundTrip {
   private static final int PART = 3_000;
 
   private RoundTrip() {}
 
-  /// @param keys what the sink and the source share
+  /// @param keys the settings that the sink and the source have in common
   static void assertThatNothingIsLost(ProcessCluster nodes, RealServer server, String keys) {
     String[] settings =
         keys(

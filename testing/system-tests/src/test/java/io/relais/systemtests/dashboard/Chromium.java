@@ -13,19 +13,21 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 
-/// One headless Chromium for all classes that name it with `@ExtendWith`; it ends with the run.
+/// A single headless Chromium, shared by all test classes that reference this extension in
+/// `@ExtendWith`. The browser exits at the end of the test run.
 ///
-/// Owner: the thread of the tests, which Playwright wants to be one.
+/// Owner: the test thread. Playwright must be used from a single thread.
 final class Chromium implements BeforeAllCallback {
   private static final List<Path> WHERE =
       List.of(
-          // The same engine without the windows around it, which cost more than most pages.
+          // The same engine without the browser UI, which is more expensive than most pages.
           Path.of("/usr/bin/chromium-headless-shell"),
           Path.of("/usr/bin/chromium"),
           Path.of("/usr/bin/chromium-browser"),
           Path.of("/usr/bin/google-chrome"));
 
-  /// How long a page may take to look as a test wants it: two processors may be busy otherwise.
+  /// How long a test waits for a page to reach the expected state. The value allows for a busy
+  /// machine with two processors.
   static final int TIMEOUT_MILLIS = 20_000;
 
   private static @Nullable Started started;

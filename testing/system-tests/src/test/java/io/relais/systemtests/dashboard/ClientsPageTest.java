@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// From a number on the overview to the device that caused it.
+/// Tests navigating from a figure on the overview page to the device that caused it.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class ClientsPageTest {

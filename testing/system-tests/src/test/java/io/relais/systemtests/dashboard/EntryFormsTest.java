@@ -27,7 +27,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Bridges, queues, streams, webhooks and listeners are tested, added, edited and removed in forms.
+/// Tests the forms that test, add, edit and remove bridges, queues, streams, webhooks and
+/// listeners.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class EntryFormsTest {
@@ -68,7 +69,7 @@ class EntryFormsTest {
     }
   }
 
-  /// A new key needs its hint in `key-hints.ts` of each language.
+  /// Each new setting needs a hint in the `key-hints.ts` of every language.
   @Test
   void french_and_spanish_forms_have_no_english_hints() {
     try (Visitor visitor = Visitor.of(relais).signedIn()) {

@@ -27,13 +27,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What holds for every page: it is there, says all it says in each language, fits a phone, and can
-/// be used without seeing it.
+/// Checks that every page loads, is fully translated into each language, fits a phone screen, and
+/// is accessible to blind users.
 @ExtendWith(Chromium.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("browser")
 class EveryPageTest {
-  /// All that the navigation leads to, and what those lead to.
+  /// All pages in the navigation, and the pages that they link to.
   static final List<String> PAGES =
       List.of(
           "/",
@@ -157,7 +157,7 @@ class EveryPageTest {
     }
   }
 
-  /// The rules of accessibility that the page breaks in either theme.
+  /// Returns the page's accessibility violations in both the light and the dark theme.
   static List<String> violations(Page page) throws IOException {
     if (Boolean.FALSE.equals(page.evaluate("'axe' in window"))) {
       page.evaluate(Files.readString(AXE));
@@ -250,8 +250,8 @@ class EveryPageTest {
       assertThat(section.locator("#charts-and-rates")).isInViewport();
       section.close();
 
-      // Only the visitor's own page reports failed requests and violations of the content security
-      // policy.
+      // Only the visitor's main page, not the popup, reports failed requests and violations of the
+      // content security policy.
       page.navigate(visitor.base() + page.locator(".page-help").getAttribute("href"));
       assertThat(page).hasURL(manual + "configuration.html");
       page.navigate(manual + "dashboard.html");
@@ -263,7 +263,7 @@ class EveryPageTest {
     }
   }
 
-  /// @return what is wrong with the page
+  /// @return the problems found on the page
   private static List<String> visit(Visitor visitor, String path, String locale) {
     List<String> problems = new ArrayList<>();
     visitor.turn(path);
@@ -304,7 +304,7 @@ class EveryPageTest {
     return problems;
   }
 
-  /// What a page asks for first was answered.
+  /// Waits until the page's initial requests have completed.
   static void settle(Page page) {
     page.waitForCondition(
         () -> page.locator("h1").count() == 1 && page.locator(".loading").count() == 0);

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The first password after its hour, in a process whose clocks the test moves.
+/// Tests that the default password expires after one hour. The test advances the clocks of the
+/// Relais process.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class ExpiredPasswordTest {
@@ -30,7 +31,7 @@ class ExpiredPasswordTest {
       throws IOException {
     Path clock = Files.writeString(folder.resolve("clock"), "+0");
     var at = new InetSocketAddress(InetAddress.getLoopbackAddress(), ServerProcess.freePort());
-    // The loader replaces $LIB.
+    // The dynamic loader expands $LIB.
     Map<String, String> faked =
         Map.of(
             "LD_PRELOAD",
@@ -57,7 +58,7 @@ class ExpiredPasswordTest {
           Files.writeString(folder.resolve("later"), "+61m"),
           clock,
           StandardCopyOption.ATOMIC_MOVE);
-      // The jump ends open connections.
+      // The clock jump closes open connections.
       await()
           .atMost(Duration.ofMinutes(1))
           .untilAsserted(

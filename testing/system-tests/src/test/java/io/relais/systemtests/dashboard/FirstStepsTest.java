@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A beginner's first minutes: the lessons, the sample home, and the lines for devices.
+/// Tests a beginner's first steps: the lessons, the sample home, and the code snippets for
+/// connecting devices.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class FirstStepsTest {
@@ -230,7 +231,7 @@ class FirstStepsTest {
     }
   }
 
-  /// Through an SSH tunnel, the listener's port is one of the user's own machine.
+  /// Through an SSH tunnel, the listener's port number refers to a port on the user's own machine.
   @Test
   void a_lesson_and_the_sample_home_use_the_dashboards_port_if_the_listeners_leads_elsewhere() {
     try (var relais = EmbeddedRelais.start("node.id=server");
@@ -336,7 +337,8 @@ class FirstStepsTest {
         .is(204);
   }
 
-  /// Returns the file with the program's output. The program ends with the node.
+  /// Starts a program and returns the file that receives its output. The program is killed when the
+  /// node is closed.
   private static Path run(EmbeddedRelais relais, Path folder, String interpreter, String code)
       throws IOException {
     Path output = Files.createTempFile(folder, "output", ".txt");

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// From a message to a stored curve, and the pages for the history, rules and sinks.
+/// Tests the path from a message to a chart of stored values, and the pages for the history, rules
+/// and sinks.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class HistoryPagesTest {
@@ -326,7 +327,7 @@ class HistoryPagesTest {
       publish(api, "fridge/bar", "{broken");
       assertThat(main.locator(".payload")).containsText("{broken");
 
-      // The page can ask for the failures once more while the rule is removed.
+      // The page may request the failures once more while the rule is being removed.
       visitor.expecting(fault -> fault.contains("404")).button("Remove").click();
       visitor.dialog().locator("[type=submit]").click();
       assertThat(main.locator("tbody tr")).hasCount(1);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// From a fresh node to a board that switches, and that shows trouble first.
+/// Tests the steps from a new node to a board that can switch devices and shows problems first.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class HomeBoardTest {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The journeys of a maker.
+/// Tests the typical workflows of a home automation hobbyist.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class HomePagesTest {

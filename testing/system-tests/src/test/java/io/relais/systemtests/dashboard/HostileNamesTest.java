@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Devices can choose any name. The dashboard shows it as text, and the layout stays whole.
+/// Devices can choose any name. Checks that the dashboard shows such names as plain text and that
+/// they do not break the layout.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class HostileNamesTest {
@@ -86,7 +87,7 @@ class HostileNamesTest {
                   "/slow-subscribers",
                   "/explain?tab=messages"));
       ids.stream()
-          .limit(2) // an address of 60,000 characters is beyond what a server takes
+          .limit(2) // a URL of 60,000 characters is too long for the server
           .map(
               id -> "/clients/" + URLEncoder.encode(id, StandardCharsets.UTF_8).replace("+", "%20"))
           .forEach(pages::add);

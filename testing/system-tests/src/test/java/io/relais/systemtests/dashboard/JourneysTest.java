@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The usual tasks on the dashboard, from the first click to the result.
+/// Tests common dashboard tasks from the first click to the result.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class JourneysTest {
@@ -34,7 +34,7 @@ class JourneysTest {
     for (int i = 0; i < 3; i++) {
       clients.open(ProtocolVersion.MQTT_5).connect("boiler-" + i);
     }
-    // Its page asks for the client once more, which is gone.
+    // The client's page requests the client once more after it is gone.
     try (Visitor visitor =
         Visitor.of(relais).expecting(fault -> fault.contains("status of 404")).signedIn()) {
       Page page = visitor.page();
@@ -195,7 +195,7 @@ class JourneysTest {
               page.locator(".ws-payload").first().boundingBox().width)
           .isGreaterThan(400);
       visitor.turn("/");
-      visitor.turn("/websocket"); // nothing is lost by looking at another page
+      visitor.turn("/websocket"); // visiting another page must not lose any state
       assertThat(page.locator(".ws-title")).containsText("Connected");
       assertThat(page.locator(".ws-topic").first()).containsText("plant/boiler");
     }

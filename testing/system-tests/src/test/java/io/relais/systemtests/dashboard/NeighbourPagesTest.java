@@ -18,7 +18,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The pages of bridges, sources, queues and streams, and the sinks for other brokers.
+/// Tests the pages for bridges, sources, queues and streams, and the sinks that write to other
+/// brokers.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class NeighbourPagesTest {
@@ -117,7 +118,7 @@ class NeighbourPagesTest {
     }
   }
 
-  /// The settings of a sink that were saved through the API.
+  /// Returns the sink's settings that were saved through the API.
   private Map<String, String> settingsOfSink(String name) {
     String prefix = "telemetry.sinks." + name + ".";
     Map<String, String> settings = new HashMap<>();

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The dashboard of one node shows the whole cluster, and says what is wrong with it.
+/// Checks that the dashboard of one node shows the whole cluster and reports the cluster's
+/// problems.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class NodesPageTest {
@@ -28,7 +29,7 @@ class NodesPageTest {
   void an_administrator_changes_a_cluster_and_watches_it_lose_its_majority(@TempDir Path data)
       throws IOException {
     try (var cluster = new LoopbackCluster(data);
-        // The page may ask for the chart of a node that has just stopped.
+        // The page may request the chart of a node that has just stopped.
         Visitor visitor =
             Visitor.of(cluster.node("n1")).expecting(fault -> fault.contains("503"))) {
       Api api = Api.ready(cluster.node("n1"));
@@ -99,7 +100,8 @@ class NodesPageTest {
     visitor.button("Remove").click();
     assertThat(rows).hasCount(3);
 
-    // As after a restart of n2 in an upgrade. UpgradeTest has a real one. One node has no vote.
+    // Fake the response after n2 has restarted during an upgrade, with one node as a non-voting
+    // learner. UpgradeTest covers a real upgrade.
     String upgraded =
         api.get("/api/v1/nodes")
             .body()

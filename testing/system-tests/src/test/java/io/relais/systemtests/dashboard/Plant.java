@@ -16,10 +16,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// A plant with some machines whose values go up and down, and programs that listen to them: what
-/// there is to see in pictures of the dashboard. The values are the same each time.
+/// A simulated factory that provides the data for dashboard screenshots. It has machines that
+/// publish fluctuating values, and programs that subscribe to them. The values are the same in
+/// every run.
 ///
-/// Owner: its own timer publishes. Limits: [#MACHINES] machines, ten messages a second each.
+/// Owner: the plant's own timer thread publishes. Limits: [#MACHINES] machines per site, each
+/// publishing ten messages per second.
 final class Plant implements AutoCloseable {
   private static final List<String> SITES = List.of("lyon", "nantes", "sevilla");
   private static final List<String> MACHINES = List.of("press", "boiler", "robot");
@@ -76,7 +78,7 @@ final class Plant implements AutoCloseable {
     return client;
   }
 
-  /// Every machine says its temperature; each tenth turn its state.
+  /// Publishes the temperature of every machine, and on every tenth call also the machine's state.
   private void turn() {
     double seconds = turn / 10.0;
     for (Machine machine : machines) {
@@ -112,7 +114,7 @@ final class Plant implements AutoCloseable {
             .send();
   }
 
-  /// Fills the history with the last day of the boilers: a point every four minutes.
+  /// Fills the history with the last day of boiler data, at one point every four minutes.
   static void recordDay(Api api) {
     api.put(
             "/api/v1/rules/plant",
@@ -143,7 +145,8 @@ final class Plant implements AutoCloseable {
     HistoryPagesTest.awaitSeries(api, SITES.size());
   }
 
-  /// What is set beside the messages, by the API.
+  /// Returns the API requests that create sample data other than the machines' messages, as a map
+  /// from path to body.
   static Map<String, String> settings() {
     return Map.of(
         "/api/v1/bans",

@@ -14,8 +14,8 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 
-/// Serves a node below a path, and a page with it in a frame, as the ingress of Home Assistant
-/// does.
+/// A reverse proxy that works like Home Assistant's ingress: it serves a node under a path prefix,
+/// and also serves a page that embeds the dashboard in an iframe.
 final class PrefixProxy implements AutoCloseable {
   static final String PREFIX = "/api/hassio_ingress/abc";
 
@@ -46,7 +46,7 @@ final class PrefixProxy implements AutoCloseable {
                 exchange.getRequestMethod(),
                 HttpRequest.BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()))
             .header("X-Forwarded-Host", exchange.getRequestHeaders().getFirst("Host"));
-    // Without Sec-Fetch-Site, which browsers do not send by plain HTTP to another machine.
+    // Omit Sec-Fetch-Site, because browsers do not send it to another machine over plain HTTP.
     for (String name : List.of("Accept", "Authorization", "Content-Type", "Origin")) {
       exchange
           .getRequestHeaders()

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Topics, charts and the audit log are easy to read.
+/// Tests the features that make topics, charts and the audit log easy to read.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class ReadingTest {
@@ -60,7 +60,7 @@ class ReadingTest {
       Page page = visitor.page();
       Locator chart = page.locator(".chart").first();
       assertThat(chart).hasAttribute("aria-label", Pattern.compile("last \\d"));
-      // Everything above the charts has its final size.
+      // Wait until everything above the charts has its final size.
       assertThat(page.locator(".page-title")).containsText("version");
       Locator last = page.locator(".chart").last();
       Object height = last.evaluate("chart => chart.offsetHeight");

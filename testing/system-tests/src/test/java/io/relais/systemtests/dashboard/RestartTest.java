@@ -12,11 +12,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node that goes and comes back under a page that is open.
+/// Tests restarting a node while its dashboard is open.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class RestartTest {
-  /// That of the last page is fetched last.
+  /// Checks that the code of all pages has been loaded. The code of the last page, Settings, is
+  /// fetched last.
   private static final String ALL_CODE_IS_THERE =
       "performance.getEntriesByType('resource').some(one => one.name.includes('/settings-'))";
 
@@ -45,7 +46,7 @@ class RestartTest {
       assertThat(visitor.page().locator(".live")).containsText("Stale");
       assertThat(visitor.page().locator("main .notice")).containsText("has been unreachable since");
 
-      // A page that was not open yet.
+      // Go to a page that has not been opened before.
       visitor.page().locator(".nav-item[href='/clients']").click();
       assertThat(visitor.heading("Clients")).isVisible();
       assertThat(visitor.page().locator("main .loading")).isVisible();

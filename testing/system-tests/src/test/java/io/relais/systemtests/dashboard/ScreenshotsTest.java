@@ -20,13 +20,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Pictures of the dashboard beside a plant that runs. In CI those that the documents show, to see
-/// that they still can be taken; by hand with
+/// Takes screenshots of the dashboard while a simulated [Plant] is running. CI takes the
+/// screenshots
+/// used in the documentation, to check that this still works. To save them in a folder relative to
+/// the repository root, run:
 ///
 ///     ./relais test ScreenshotsTest -Drelais.screenshots=docs/images
 ///
-/// into a folder, counted from the repository's root, and with `-Drelais.screenshots.all=true` every
-/// page in both themes, three languages and two widths.
+/// Add `-Drelais.screenshots.all=true` to capture every page in both themes, three languages and
+/// two widths.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class ScreenshotsTest {
@@ -37,7 +39,7 @@ class ScreenshotsTest {
   private static final boolean ARE_KEPT = System.getProperty("relais.screenshots") != null;
   private static final boolean ALL = Boolean.getBoolean("relais.screenshots.all");
 
-  /// What the documents show.
+  /// The screenshots used in the documentation, as a map from name to page.
   private static final Map<String, String> SHOWN =
       Map.of(
           "topics",
@@ -65,7 +67,7 @@ class ScreenshotsTest {
             (endpoint, body) ->
                 api.post(endpoint, body).is(endpoint.endsWith("publish") ? 200 : 201));
     Files.createDirectories(FOLDER);
-    // So that charts have a line to show.
+    // Wait for enough messages so that the charts show a line.
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .until(
@@ -73,9 +75,9 @@ class ScreenshotsTest {
                 api.get("/api/v1/metrics").get("counters").get("messagesReceived").asLong() > 600);
 
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
-      // The lesson is last, so that its clients are in no other picture.
+      // The lesson comes last, so that its clients do not appear in the other screenshots.
       for (String name : List.of("topics", "history", "explain", "client", "learn")) {
-        // High enough for the chart below a payload.
+        // Tall enough to show the chart below the payload.
         visitor.page().setViewportSize(1_440, name.equals("topics") ? 1_240 : 1_040);
         take(
             visitor,
@@ -120,7 +122,7 @@ class ScreenshotsTest {
     try (Visitor visitor =
         Visitor.of(relais.api(), locale, colours, width, width < 500 ? 844 : 900).signedIn()) {
       for (String page : EveryPageTest.PAGES) {
-        String path = page.replace("boiler-1", "scada"); // who is there in this plant
+        String path = page.replace("boiler-1", "scada"); // use a client that exists in this plant
         String name =
             "%s-%s-%s-%d.png"
                 .formatted(
@@ -133,7 +135,8 @@ class ScreenshotsTest {
     }
   }
 
-  /// @param liveSeconds how long it shows live values before, if somebody will look at the picture
+  /// @param liveSeconds how long the page shows live values before the screenshot is taken; applies
+  ///   only if the screenshots are kept
   private static void take(Visitor visitor, String path, int liveSeconds, Path to) {
     visitor.turn(path);
     EveryPageTest.settle(visitor.page());

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The first sign-in to a new node, sessions, and signing out.
+/// Tests the first sign-in to a new node, sessions, and signing out.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class SignInTest {
@@ -81,14 +81,15 @@ class SignInTest {
       visitor.signedIn();
       var second = visitor.page().context().newPage();
       second.navigate("/listeners");
-      assertThat(second.locator("#content")).isVisible(); // of itself: the other tab was asked
+      // signed in automatically, with the session from the other tab
+      assertThat(second.locator("#content")).isVisible();
 
       visitor.button("Account").click();
       visitor.button("Sign out").click();
 
       assertThat(visitor.heading("Sign in")).isVisible();
       assertThat(second.locator("button[type=submit]")).isVisible();
-      api.get("/api/v1/nodes").is(200); // another session is another's
+      api.get("/api/v1/nodes").is(200); // other sessions are not affected
     }
   }
 
@@ -113,7 +114,8 @@ class SignInTest {
     }
   }
 
-  /// A browser that closes loses its session storage, and keeps its local storage.
+  /// Simulates closing and reopening the browser, which clears the session storage but keeps the
+  /// local storage.
   private static void reopenBrowser(Visitor visitor) {
     visitor.page().evaluate("sessionStorage.clear()");
     visitor.page().reload();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// A browser signs in through a real provider of OpenID Connect.
+/// Tests signing in with a browser through a real OpenID Connect provider.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class SingleSignOnTest {

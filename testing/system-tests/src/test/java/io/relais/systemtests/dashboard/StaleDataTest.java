@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Pages that poll a slow or failing node do not show old data as live. The stream of metrics keeps
-/// working meanwhile. [RestartTest] covers a node that restarts.
+/// Checks that pages that poll a slow or failing node do not present old data as live. The metrics
+/// stream keeps working in these tests. [RestartTest] covers a node that restarts.
 @ExtendWith(Chromium.class)
 @Tag("browser")
 class StaleDataTest {
@@ -106,14 +106,15 @@ class StaleDataTest {
     }
   }
 
-  /// False for the requests of the top bar.
+  /// Whether the URL is an API request made by the page rather than by the top bar.
   private static boolean isPageRequest(String url) {
     return url.contains("/api/v1/")
         && !url.endsWith("/metrics/live")
         && !url.endsWith("/alarms?limit=100");
   }
 
-  /// A page polls at once when its tab is shown again, which spares the test the interval.
+  /// Triggers polls until `state` contains `text`. A page polls immediately when its tab becomes
+  /// visible, so the test need not wait for the polling interval.
   private static void pollUntil(Page page, Locator state, String text) {
     page.waitForCondition(
         () -> {

@@ -15,10 +15,11 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// Somebody with a browser of their own in front of a node's dashboard. Notes what a page must not
-/// do: ask another machine, write an error to the console, run into its content security policy.
+/// A user of a node's dashboard, with a separate browser context. Records as faults everything that
+/// a page must not do: send requests to another host, log errors to the console, or violate its
+/// content security policy.
 ///
-/// Owner: the thread of the test.
+/// Owner: the test thread.
 final class Visitor implements AutoCloseable {
   private final BrowserContext context;
   private final Page page;
@@ -46,7 +47,7 @@ final class Visitor implements AutoCloseable {
         });
   }
 
-  /// With a large window, English, light.
+  /// Creates a visitor with a large window, the English language and the light theme.
   static Visitor of(EmbeddedRelais relais) {
     return of(relais.api(), "en-GB", ColorScheme.LIGHT, 1_440, 900);
   }
@@ -62,7 +63,8 @@ final class Visitor implements AutoCloseable {
             .setViewportSize(width, height));
   }
 
-  /// Some faults belong to what is tested, such as a refused sign-in.
+  /// Ignores the matching faults, because the test causes them on purpose, for example with a
+  /// refused sign-in.
   Visitor expecting(Predicate<String> fault) {
     expected = expected.or(fault);
     return this;
@@ -81,7 +83,7 @@ final class Visitor implements AutoCloseable {
     return this;
   }
 
-  /// To another page without loading the dashboard again, as its links do.
+  /// Switches to another page without reloading the dashboard, as the dashboard's own links do.
   Visitor turn(String path) {
     page.evaluate(
         """
@@ -96,8 +98,8 @@ final class Visitor implements AutoCloseable {
     return this;
   }
 
-  /// At the sign-in, whatever page it hides. Ends where the frame is, or the form of the new
-  /// password.
+  /// Submits the sign-in form, whichever page it was shown for. This leads to the dashboard, or to
+  /// the form for choosing a new password.
   Visitor signIn(String username, String password) {
     page.locator("input[autocomplete=username]").fill(username);
     page.locator("input[autocomplete=current-password]").fill(password);
@@ -105,14 +107,15 @@ final class Visitor implements AutoCloseable {
     return this;
   }
 
-  /// As the first administrator of a node whose password was changed by the API.
+  /// Signs in as the initial administrator, whose password must already have been changed through
+  /// the API.
   Visitor signedIn() {
     go("/").signIn("admin", io.relais.systemtests.api.Api.PASSWORD);
     assertThat(page.locator("#content")).isVisible();
     return this;
   }
 
-  /// Chooses a language in the top bar, like `fr`.
+  /// Selects a language, such as `fr`, in the top bar.
   Visitor speak(String language) {
     page.locator(".bar")
         .getByRole(
@@ -134,7 +137,7 @@ final class Visitor implements AutoCloseable {
         AriaRole.HEADING, new Page.GetByRoleOptions().setName(name).setExact(true).setLevel(1));
   }
 
-  /// The dialog that is open.
+  /// Returns the open dialog.
   Locator dialog() {
     return page.getByRole(AriaRole.DIALOG);
   }

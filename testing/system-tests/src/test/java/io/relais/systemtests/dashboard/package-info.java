@@ -1,4 +1,4 @@
-/// The dashboard in a real browser.
+/// Tests of the dashboard in a real browser.
 @NullMarked
 package io.relais.systemtests.dashboard;
 

@@ -7,9 +7,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/// What was sent and what was acknowledged: on each topic, numbered from 1, by one producer.
+/// Records which messages were sent and which were acknowledged. Each topic has one producer, and
+/// its messages are numbered from 1.
 ///
-/// Owner: any thread; guarded by itself.
+/// Owner: any thread; guarded by `this`.
 final class Book {
   private static final int LARGE_BYTES = 20_000;
 
@@ -30,7 +31,8 @@ final class Book {
     of(topic).acknowledged.set(number);
   }
 
-  /// The broker is being killed: what is acknowledged now was so before.
+  /// Marks the moment at which the broker is killed: all messages acknowledged so far count as
+  /// acknowledged before the crash.
   synchronized void killed() {
     topics.values().forEach(topic -> topic.acknowledgedBefore = copy(topic.acknowledged));
   }
@@ -49,7 +51,7 @@ final class Book {
     return found == null ? 0 : Math.max(found.acknowledged.length() - 1, 0);
   }
 
-  /// The number of the last message on each topic.
+  /// Returns the number of the last message sent on each topic.
   synchronized Map<String, Integer> sent() {
     Map<String, Integer> numbers = new TreeMap<>();
     topics.forEach((name, topic) -> numbers.put(name, topic.sent));
@@ -74,7 +76,8 @@ final class Book {
     return found;
   }
 
-  /// What the message with this number is; one in fifty is large.
+  /// Returns the deterministic payload of the message with this number. On average, one payload in
+  /// fifty is large.
   static byte[] payload(String topic, int number) {
     Random random = new Random(topic.hashCode() * 31L + number);
     int size = random.nextInt(50) == 0 ? LARGE_BYTES : random.nextInt(200);
@@ -89,7 +92,7 @@ final class Book {
     return topic + " " + number;
   }
 
-  /// The first two words.
+  /// Returns the first two words of the payload, which are the topic and the message number.
   static String head(byte[] payload) {
     String text = new String(payload, US_ASCII);
     int end = text.indexOf(' ', text.indexOf(' ') + 1);

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/// A persistent session that subscribes and unsubscribes all the time: what was acknowledged must
-/// be so after a crash, what was not may be either way.
+/// A persistent session that constantly subscribes and unsubscribes. An acknowledged change must
+/// survive a crash, while an unacknowledged change may or may not.
 ///
 /// Owner: one thread at a time.
 final class Changer {
@@ -21,7 +21,7 @@ final class Changer {
   private enum State {
     ON,
     OFF,
-    /// Asked for, not acknowledged.
+    /// A change was requested but not acknowledged.
     UNKNOWN
   }
 
@@ -67,9 +67,9 @@ final class Changer {
     return true;
   }
 
-  /// Publishes to each filter and sees which of them are subscribed to.
+  /// Publishes to each filter to check which filters are subscribed.
   ///
-  /// @return false if a connection ended, or an answer takes too long
+  /// @return false if a connection ended or a response timed out
   boolean probe() {
     int[] numbers = new int[FILTERS];
     for (int i = 0; i < FILTERS; i++) {
@@ -82,7 +82,7 @@ final class Changer {
       return false;
     }
     for (int i = 0; i < FILTERS; i++) {
-      // All of one publisher came before its last one.
+      // The fence has arrived, so the prober's earlier messages have been delivered too.
       boolean subscribed = session.count("x/" + i + " " + Book.head("x/" + i, numbers[i])) > 0;
       if (subscribed && states[i] == State.OFF) {
         history.violation("changer: x/" + i + " is subscribed, its UNSUBACK was seen");

@@ -17,25 +17,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Rounds of load on a real broker that is killed at some moment, restarted and held to all that it
-/// acknowledged, in this round and all before.
+/// Runs rounds of load against a real broker. Each round kills the broker at a random moment,
+/// restarts it, and checks that nothing acknowledged in this or an earlier round was lost.
 ///
-/// Owner: the test's thread. The seed decides what is done and when the kill comes; how threads
-/// interleave it cannot decide.
+/// Owner: the test thread. The seed determines the actions and the time of the kill, but not how
+/// the threads interleave.
 final class Chaos implements AutoCloseable {
   /// How a round ends.
   enum Crash {
-    /// All connections are reset and the broker goes on: what holds for a kill holds for this, too.
+    /// All connections are reset while the broker keeps running. The same guarantees apply as after
+    /// a kill.
     NETWORK,
     /// SIGKILL.
     KILL,
-    /// SIGKILL, restart, and SIGKILL while it starts.
+    /// SIGKILL, a restart, and another SIGKILL during startup.
     KILL_AT_START,
-    /// SIGKILL, and only what was synced is there at the restart.
+    /// SIGKILL, after which only synced data is guaranteed to be on the disk.
     POWER_CUT
   }
 
-  /// How long a broker may take after its restart until everything has arrived.
+  /// How long the broker may take after a restart to deliver all messages.
   static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   private static final int LOAD_MILLIS_MAX = 1_200;
@@ -86,20 +87,21 @@ final class Chaos implements AutoCloseable {
     return history;
   }
 
-  /// What the broker printed, of the process that runs or ran last.
+  /// Returns the output of the current or most recent broker process.
   String output() {
     RelaisProcess last = broker;
     return last == null ? "" : last.output();
   }
 
-  /// Starts the broker for the first time, with all sessions and subscriptions.
+  /// Starts the broker for the first time, and creates all sessions and subscriptions.
   void begin() {
     history.begin("first start");
     start();
     verify();
   }
 
-  /// Load, a crash, a restart, and all checks. What is wrong is in [#history()].
+  /// Runs one round: load, a crash, a restart, and all checks. Violations are recorded in
+  /// [#history()].
   void round(Crash crash) {
     round++;
     history.begin("round " + round + ": " + crash);
@@ -115,7 +117,7 @@ final class Chaos implements AutoCloseable {
     }
   }
 
-  /// Waits until wills and delayed messages have come, or are late.
+  /// Waits until all expected wills and delayed messages have arrived or are overdue.
   void end() {
     RelaisProcess running = broker;
     while (running != null && running.process().isAlive() && fates.check() > 0) {
@@ -162,7 +164,7 @@ final class Chaos implements AutoCloseable {
 
   private void load(Crash crash) {
     InetSocketAddress to = address();
-    // Some are away during the load, and some hold acks back until the crash.
+    // Some consumers are offline during the load, and some withhold acks until the crash.
     for (Consumer consumer : consumers) {
       switch (random.nextInt(3)) {
         case 0 -> consumer.leave();
@@ -240,7 +242,8 @@ final class Chaos implements AutoCloseable {
     }
   }
 
-  /// The kill's moment is what is tried here; nothing is waited for.
+  /// Sleeps for a random time to vary the timing, such as the moment of the kill. This does not
+  /// wait for any condition.
   private static void pause(Random random, int millisMax) {
     LockSupport.parkNanos(TimeUnit.MICROSECONDS.toNanos(random.nextInt(millisMax * 1_000)));
   }

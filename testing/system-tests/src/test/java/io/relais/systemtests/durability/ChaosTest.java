@@ -11,14 +11,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Kills and power cuts under load. `./relais test --crashes --rounds 500` runs many more; a
-/// failure prints the seed and where the round's history is.
+/// Tests kills and power cuts under load. To run many more rounds, use `./relais test --crashes
+/// --rounds 500`. A failure prints the seed and the path of the round's history file.
 @Tag("faults")
 class ChaosTest {
   private static final int ROUNDS = Integer.getInteger("relais.chaos.rounds", 8);
   private static final long SEED = Long.getLong("relais.seed", 1);
 
-  /// What was promised is missing, or what is left is no store that a node starts on.
+  /// Matches violations that indicate data loss: acknowledged data is missing, or the node cannot
+  /// start from what is left of the store.
   private static final Pattern LOSS =
       Pattern.compile(
           "acknowledged before the crash|acknowledged last|the session .* is gone|SUBACK was seen"
@@ -72,7 +73,7 @@ class ChaosTest {
     }
   }
 
-  /// Shows that the tests above would notice a loss.
+  /// Proves that the tests above would detect data loss.
   @Test
   void a_disk_that_only_says_that_it_synced_is_noticed() {
     try (Chaos chaos = new Chaos(home, SEED, Duration.ofSeconds(3))) {

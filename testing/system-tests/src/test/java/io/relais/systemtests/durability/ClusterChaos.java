@@ -15,32 +15,34 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Rounds of load on a cluster whose nodes die or are cut off while clients go from one to the
-/// other. What holds for one broker that is killed, as in [Chaos], must hold here.
+/// Runs rounds of load against a cluster whose nodes are killed or partitioned while clients move
+/// between nodes. The guarantees that [Chaos] checks for a single killed broker must also apply
+/// here.
 ///
-/// A cluster may end any connection: if an earlier one of the client, on another node, is later in
-/// the log, that one gets the session. So clients come back until they have what they are owed.
+/// A cluster may close any connection: if the client's earlier connection to another node appears
+/// later in the log, that earlier connection gets the session. Clients therefore keep reconnecting
+/// until they have received everything they should.
 ///
-/// Owner: the test's thread. The seed decides what is done and when nodes die; how threads
-/// interleave it cannot decide.
+/// Owner: the test thread. The seed determines the actions and when nodes are killed, but not how
+/// the threads interleave.
 final class ClusterChaos implements AutoCloseable {
   /// What happens to the nodes in a round.
   enum Event {
-    /// Clients hop, and nothing else happens.
+    /// Clients move between nodes, but no node fails.
     CALM,
     KILL_ONE,
     KILL_LEADER,
-    /// Without a majority, nothing is acknowledged until one of them is back.
+    /// Without a majority, nothing is acknowledged until one of the two nodes is back.
     KILL_TWO,
     KILL_ALL,
-    /// As KILL_ONE, and only what it had synced is there when it is back.
+    /// Like `KILL_ONE`, but only the data that the node had synced is guaranteed to survive.
     CUT_POWER_OF_ONE,
     CUT_POWER_OF_ALL,
-    /// A node does not reach the others, and later it does again.
+    /// One node is cut off from the others, and reconnected later.
     CUT_OFF,
-    /// Likewise, and the others have given it up by then.
+    /// Like `CUT_OFF`, but for so long that the other nodes declare the node dead.
     GIVE_UP,
-    /// The server of an external log is killed, and started again.
+    /// The server of an external log is killed and restarted.
     KILL_LOG
   }
 
@@ -87,7 +89,7 @@ final class ClusterChaos implements AutoCloseable {
     return IntStream.range(0, Nodes.COUNT).boxed().toList();
   }
 
-  /// Those that go from node to node.
+  /// Returns the consumers that move between nodes.
   private List<Consumer> hopping() {
     return Stream.concat(consumers.stream(), sharing.members().stream()).toList();
   }
@@ -96,14 +98,15 @@ final class ClusterChaos implements AutoCloseable {
     return history;
   }
 
-  /// Makes all sessions and subscriptions.
+  /// Creates all sessions and subscriptions.
   void begin() {
     history.begin("first start");
     fates.up();
     verify();
   }
 
-  /// Load, an event in the middle of it, and all checks. What is wrong is in [#history()].
+  /// Runs one round: load, an event during the load, and all checks. Violations are recorded in
+  /// [#history()].
   void round(Event event) {
     round++;
     history.begin("round " + round + ": " + event);
@@ -121,19 +124,20 @@ final class ClusterChaos implements AutoCloseable {
         threads.execute(() -> hop(consumer, threadRandom));
       }
       threads.execute(() -> change(new Random(seed - 1)));
-      if (!isCut(event)) { // else the others may see the end of a client before it does
+      // in a partition, other nodes may treat a client as gone before the client notices
+      if (!isCut(event)) {
         threads.execute(() -> comeAndGo(new Random(seed - 2)));
       }
       try {
         gone = strike(event);
       } finally {
         over = true;
-        cutAll(); // wakes who waits for an ack
+        cutAll(); // wakes the threads that are waiting for an ack
       }
     }
     cutAll();
     leavers.crash();
-    if (random.nextBoolean()) { // else the others must do without it
+    if (random.nextBoolean()) { // otherwise, verify while the nodes are still down
       end(event, gone);
       gone = List.of();
     }
@@ -146,9 +150,9 @@ final class ClusterChaos implements AutoCloseable {
     }
   }
 
-  /// Lets the event happen in the middle of the load.
+  /// Triggers the event during the load.
   ///
-  /// @return the nodes that are still gone
+  /// @return the nodes that are still down or cut off
   private List<Integer> strike(Event event) {
     pause(random, LOAD_MILLIS_MAX);
     List<Integer> gone = begin(event);
@@ -164,7 +168,7 @@ final class ClusterChaos implements AutoCloseable {
     return List.of();
   }
 
-  /// Waits until wills and delayed messages have come, or are late.
+  /// Waits until all expected wills and delayed messages have arrived or are overdue.
   void end() {
     while (history.violations().isEmpty() && fates.check() > 0) {
       if (!watcher.stands()) {
@@ -230,7 +234,8 @@ final class ClusterChaos implements AutoCloseable {
         candidates.isEmpty() ? 0 : candidates.get(threadRandom.nextInt(candidates.size())));
   }
 
-  /// The event's moment is what is tried here; nothing is waited for.
+  /// Sleeps for a random time to vary the timing, such as the moment of the event. This does not
+  /// wait for any condition.
   private static void pause(Random random, int millisMax) {
     LockSupport.parkNanos(TimeUnit.MICROSECONDS.toNanos(random.nextInt(millisMax * 1_000)));
   }
@@ -253,7 +258,7 @@ final class ClusterChaos implements AutoCloseable {
       } else if (choice < 97 && retains) {
         sent = retained.publish(producer, threadRandom);
       } else if (choice == 99) {
-        sent = 0; // goes elsewhere, with all that is not acknowledged
+        sent = 0; // reconnect to a random node, and resend all unacknowledged messages
       } else {
         pause(threadRandom, 8);
         continue;
@@ -291,7 +296,8 @@ final class ClusterChaos implements AutoCloseable {
   private void comeAndGo(Random threadRandom) {
     while (!over) {
       InetSocketAddress to = any(threadRandom);
-      // On the same node, so that what it sees acknowledged is behind what they did.
+      // The witness uses the same node as the leavers, so that its acknowledged messages follow
+      // their actions in the log.
       boolean connected = witness.resume(to);
       if (!connected) {
         pause(threadRandom, 50);
@@ -364,7 +370,8 @@ final class ClusterChaos implements AutoCloseable {
     fates.check();
   }
 
-  /// Does it again until it works.
+  /// Checks `condition` until it is true, and runs `reconnect` between attempts. Records `failure`
+  /// as a violation if the deadline passes.
   private void achieve(
       String failure, long untilNanos, BooleanSupplier condition, Runnable reconnect) {
     while (!condition.getAsBoolean()) {

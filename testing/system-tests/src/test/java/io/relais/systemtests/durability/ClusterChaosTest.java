@@ -14,17 +14,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Nodes of a cluster that die, are cut off and come back under load. `./relais test --crashes
-/// --cluster --rounds 500` runs many more; a failure prints the seed and where the round's history
-/// is.
+/// Tests cluster nodes that are killed, partitioned and brought back under load. To run many more
+/// rounds, use `./relais test --crashes --cluster --rounds 500`. A failure prints the seed and the
+/// path of the round's history file.
 @Tag("faults")
 class ClusterChaosTest {
   private static final long SEED = Long.getLong("relais.seed", 1);
 
-  /// No round begins after this time.
+  /// The time limit in seconds, after which no new round is started.
   private static final long SECONDS = Long.getLong("relais.chaos.seconds", Integer.MAX_VALUE);
 
-  /// Of one cluster; more rounds make more clusters, with the next seeds.
+  /// The maximum number of rounds per cluster. Further rounds use new clusters with the following
+  /// seeds.
   private static final int ROUNDS_MAX = 40;
 
   @TempDir private Path home;
@@ -58,9 +59,11 @@ class ClusterChaosTest {
         List.of(Event.CUT_OFF, Event.KILL_TWO, Event.KILL_ALL, Event.KILL_ONE));
   }
 
-  /// One round for each usual event, unless `relais.chaos.rounds` gives another number.
+  /// Runs one round for each event in `usual`, unless `relais.chaos.rounds` sets another number of
+  /// rounds.
   ///
-  /// @param variants follow only in longer runs, because `SimulationTest` plays them in every build
+  /// @param variants additional events that only longer runs reach, because `SimulationTest` covers
+  ///   them in every build
   static void rounds(Start start, Duration timeout, List<Event> usual, List<Event> variants)
       throws IOException {
     List<Event> events = Stream.concat(usual.stream(), variants.stream()).distinct().toList();

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The log of a cluster on a disk that loses its power. One node is enough to show this.
+/// Tests the cluster log on a disk that loses power. A single node is enough for this.
 @Tag("faults")
 class ClusterLogTest {
   private final int port = ServerProcess.freePort();
@@ -28,7 +28,8 @@ class ClusterLogTest {
     try (RelaisProcess node = start(disk);
         var clients = new Clients(node)) {
       MqttSocket client = clients.connected(MQTT_5);
-      // At first, the node also syncs its folder before each entry.
+      // Initially, the node also syncs its directory before each entry. Wait until a publish causes
+      // only one sync.
       await()
           .atMost(Duration.ofSeconds(60))
           .until(

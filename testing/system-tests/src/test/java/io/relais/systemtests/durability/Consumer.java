@@ -16,19 +16,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A client with a persistent session that remembers all it received over all restarts of the
-/// broker, its side of QoS 2 included, and holds it to the book.
+/// A subscriber with a persistent session. It remembers everything it has received across broker
+/// restarts, including its QoS 2 state, and checks the messages against the [Book].
 ///
-/// Owner: guarded by itself; the endpoint's reader and the test's threads use it. Limits: as many
-/// packets unacknowledged as the lazy one is told.
+/// Owner: guarded by `this`; used by the endpoint's reader thread and the test's threads. Limits:
+/// withholds at most as many acks as were set with [#lazy].
 final class Consumer {
-  /// Topics whose messages are numbered and come in order.
+  /// The prefix of topics whose messages are numbered and must arrive in order.
   static final String ORDERED = "c/";
 
   private static final class Received {
     private final BitSet numbers = new BitSet();
 
-    /// Messages up to here may have been sent before the subscription stood.
+    /// Messages up to this number may have been sent before the subscription was established.
     private int from;
   }
 
@@ -39,12 +39,13 @@ final class Consumer {
   private final History history;
   private final Map<String, Received> ordered = new TreeMap<>();
 
-  /// How often each other message came, by topic and its first two words.
+  /// How often each message outside the ordered topics arrived, keyed by its topic and the first
+  /// two words of its payload.
   private final Map<String, Integer> others = new HashMap<>();
 
   private final Map<String, Long> firstNanos = new HashMap<>();
 
-  /// What each id of a QoS 2 message stands for, from its PUBLISH to its PUBREL.
+  /// The message that each QoS 2 packet id identifies, between its PUBLISH and its PUBREL.
   private final Map<Integer, String> open = new HashMap<>();
 
   private final List<Packet> unsent = new ArrayList<>();
@@ -67,7 +68,7 @@ final class Consumer {
     return id;
   }
 
-  /// Connects, and subscribes if no SUBACK was seen yet.
+  /// Connects, and subscribes unless a SUBACK has already been received.
   boolean resume(InetSocketAddress to) {
     leave();
     int connection;
@@ -117,7 +118,8 @@ final class Consumer {
     return ordered.computeIfAbsent(topic, _ -> new Received());
   }
 
-  /// Ends the connection without a word and waits until all was read.
+  /// Resets the connection without sending DISCONNECT, and waits until all received packets are
+  /// handled.
   void leave() {
     Endpoint now;
     synchronized (this) {
@@ -129,8 +131,8 @@ final class Consumer {
     }
   }
 
-  /// Forgets its connection, as a client that was switched off. The server ends it when the client
-  /// is back.
+  /// Abandons the connection without closing it, like a device that was switched off. The server
+  /// closes the connection when the client reconnects.
   synchronized void abandon() {
     if (endpoint != null) {
       abandoned.add(endpoint);
@@ -139,7 +141,7 @@ final class Consumer {
     }
   }
 
-  /// Waits until the server has ended all connections that were abandoned.
+  /// Waits until the server has closed all abandoned connections.
   void awaitAbandoned() {
     List<Endpoint> all;
     synchronized (this) {
@@ -149,12 +151,13 @@ final class Consumer {
     all.forEach(Endpoint::awaitEnd);
   }
 
-  /// Whether it is connected and has its subscriptions.
+  /// Whether the consumer is connected and subscribed.
   synchronized boolean stands() {
     return subscribed && endpoint != null && endpoint.isOpen();
   }
 
-  /// Holds acks back from now on, this many at most; 0: none, and those held back are sent.
+  /// Withholds up to `upTo` acks from now on. A value of 0 sends all withheld acks and stops
+  /// withholding.
   synchronized void lazy(int upTo) {
     lazyUpTo = upTo;
     if (upTo == 0) {
@@ -172,7 +175,7 @@ final class Consumer {
 
   private synchronized void onPacket(Packet packet, int connection) {
     if (connection != connections) {
-      return; // from one that was abandoned
+      return; // the packet is from an abandoned connection
     }
     if (Endpoint.isEnd(packet)) {
       notifyAll();
@@ -242,7 +245,8 @@ final class Consumer {
     Received received = received(topic);
     BitSet numbers = received.numbers;
     if (!numbers.get(number)) {
-      // What was sent before the subscription stood comes here only if it is sent again.
+      // Messages from before the subscription was established arrive only if they are resent, so
+      // their order is not checked.
       if (subscribed && number > received.from && number < numbers.length() - 1) {
         history.violation(
             "%s: %s came first after #%d"
@@ -255,9 +259,9 @@ final class Consumer {
     }
   }
 
-  /// Waits until all messages that were sent since the subscription stood are here.
+  /// Waits until all messages that were sent since the subscription was established have arrived.
   ///
-  /// @return what is missing, after that time
+  /// @return the messages that are still missing when the deadline passes or the connection ends
   synchronized List<String> missing(long untilNanos) {
     if (!subscribed) {
       return List.of();
@@ -290,7 +294,7 @@ final class Consumer {
     }
   }
 
-  /// Whatever is missing is told, and not expected any more.
+  /// Stops expecting the messages that are missing now, because they have already been reported.
   synchronized void forgive() {
     book.sent()
         .forEach(
@@ -301,9 +305,9 @@ final class Consumer {
             });
   }
 
-  /// How often a message came that is not numbered in order.
+  /// Returns how often a message outside the ordered topics has arrived.
   ///
-  /// @param key its topic and first two words
+  /// @param key the message's topic and the first two words of its payload
   synchronized int count(String key) {
     return others.getOrDefault(key, 0);
   }
@@ -312,7 +316,7 @@ final class Consumer {
     return firstNanos.get(key);
   }
 
-  /// Waits until such a message came.
+  /// Waits until the message with this key, as defined by [#count], has arrived.
   synchronized boolean await(String key, long untilNanos) {
     while (count(key) == 0) {
       long millis = (untilNanos - System.nanoTime()) / 1_000_000;
@@ -330,7 +334,8 @@ final class Consumer {
     return true;
   }
 
-  /// Asks on its connection; only while nobody else does.
+  /// Sends a request on the current connection and waits for the response. Only one thread may do
+  /// this at a time.
   @Nullable Packet ask(Packet packet) {
     Endpoint now;
     synchronized (this) {

@@ -31,8 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Disks that fail and disks that are slow. After a failed write or sync nobody knows what is
-/// durable, so the process ends rather than acknowledge again.
+/// Tests failing and slow disks. After a failed write or sync, it is unknown which data is durable,
+/// so the process exits instead of acknowledging more messages.
 @Tag("faults")
 class DiskFaultsTest {
   private static final Duration END_MAX = Duration.ofSeconds(15);
@@ -120,7 +120,8 @@ class DiskFaultsTest {
     return broker.output().lines().filter(line -> !line.isBlank()).reduce("", (_, line) -> line);
   }
 
-  /// Says what failed in the operator's words, not with a trace of the program's.
+  /// Whether the line explains the failure in terms that an operator understands, rather than with
+  /// a stack trace.
   private static boolean isClear(String line) {
     return !line.startsWith("\t")
         && !line.contains("Exception in thread")
@@ -137,7 +138,7 @@ class DiskFaultsTest {
       quick.connect("quick");
       listener.connect("listener");
       listener.subscribe("quick", 0);
-      // All of its own is written before.
+      // Make sure that the publisher's earlier writes are on disk before the disk becomes slow.
       publisher.publish(TOPIC + "/before", "x", 1);
 
       disk.slowSyncs(Duration.ofSeconds(3));
@@ -149,7 +150,7 @@ class DiskFaultsTest {
         assertThat(MqttSocket.text(listener.receive())).isEqualTo(String.valueOf(i));
       }
 
-      // The ack is not out yet.
+      // The ack must not have been sent yet.
       publisher.expectNothingFor(Duration.ofMillis(50));
       publisher.timeout(END_MAX);
       publisher.expectAck(PacketType.PUBACK, 7);
@@ -215,7 +216,7 @@ class DiskFaultsTest {
         peak = Math.max(peak, memory.mebibytes());
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(100));
       }
-      // What is merely not collected yet is no sign of missing back-pressure.
+      // Collect garbage first, because uncollected garbage does not indicate missing backpressure.
       memory.collect();
       peakAfterGc = Math.max(peakAfterGc, memory.mebibytes());
     }
@@ -229,7 +230,7 @@ class DiskFaultsTest {
         "slow disk: %,d of %,d messages of 64 KiB acknowledged in 6 s, resident %d MiB before, %d at most, %d collected%n",
         acknowledged, sent.get(), before, peak, peakAfterGc);
     assertThat(acknowledged).isPositive();
-    // 5 GiB wait to be pushed.
+    // The publishers have 5 GiB to send in total.
     assertThat(peakAfterGc).as("resident MiB, %d before", before).isLessThan(before + 320);
     disk.heal();
   }

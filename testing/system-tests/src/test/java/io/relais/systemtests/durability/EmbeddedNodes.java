@@ -22,8 +22,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/// Three nodes in this JVM that share a log in memory. One that is killed is cut off from the log
-/// for good, and closed by and by.
+/// Three nodes in this JVM that share an in-memory log. Killing a node permanently cuts it off from
+/// the log, and closes it in the background.
 final class EmbeddedNodes implements Nodes {
   private final MemoryLog log;
   private final MemoryBus bus = new MemoryBus(Set.of(name(0), name(1), name(2)));
@@ -106,7 +106,7 @@ final class EmbeddedNodes implements Nodes {
       if (lines.isEmpty() || System.nanoTime() > until) {
         return lines.stream().limit(20).collect(Collectors.joining("\n"));
       }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20)); // one may be behind
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20)); // a node may still be catching up
     }
   }
 

@@ -20,16 +20,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One connection that may end at any byte: that is no error here, unlike with
-/// [io.relais.testkit.MqttSocket]. Answers to CONNECT, SUBSCRIBE, UNSUBSCRIBE and PINGREQ are
-/// waited for; everything else goes to a handler.
+/// A client connection that may end at any byte. Unlike in [io.relais.testkit.MqttSocket], this is
+/// not an error. Callers wait for the responses to CONNECT, SUBSCRIBE, UNSUBSCRIBE and PINGREQ, and
+/// all other packets go to a handler.
 ///
-/// Owner: any thread may send; a virtual thread reads and calls the handler. Limits: an answer is
-/// waited for a minute, since the machine may be busy.
+/// Owner: any thread may send; a virtual thread reads and calls the handler. Limits: waits up to
+/// one minute for a response, because the machine may be busy.
 public final class Endpoint {
   private static final long ANSWER_SECONDS = 60;
 
-  /// The connection's end, as an answer.
+  /// A sentinel packet that signals the end of the connection.
   private static final Packet END = new Packet.Disconnect(ReasonCode.SUCCESS, Properties.NONE);
 
   private final String name;
@@ -42,7 +42,7 @@ public final class Endpoint {
   private volatile boolean open;
   private volatile long endedNanos = System.nanoTime();
 
-  /// @param handler of packets that are no answers; called by one thread
+  /// @param handler receives the packets that are not responses; always called by the same thread
   public Endpoint(
       String name,
       History history,
@@ -89,24 +89,25 @@ public final class Endpoint {
     } catch (RuntimeException | AssertionError e) {
       history.violation(name + ": " + e);
     } finally {
-      if (open) { // else this side ended it, at a time that is known
+      if (open) { // otherwise this side closed the connection and recorded the time
         open = false;
         endedNanos = System.nanoTime();
       }
       answers.add(END);
-      // Wakes who waits for acks.
+      // Wake the threads that are waiting for acks.
       handler.accept(END);
       ended.countDown();
     }
   }
 
-  /// When the connection ended, by whichever side; it has.
+  /// Waits until either side has ended the connection, and returns when that happened.
   public long endedNanos() {
     awaitEnd();
     return endedNanos;
   }
 
-  /// Waits until all that came was handled and the end was seen.
+  /// Waits until all received packets have been handled and the reader has seen the end of the
+  /// connection.
   public void awaitEnd() {
     try {
       if (link != null && !ended.await(ANSWER_SECONDS, TimeUnit.SECONDS)) {
@@ -118,12 +119,13 @@ public final class Endpoint {
     }
   }
 
-  /// Whether this is the connection's end, which the handler gets last.
+  /// Whether the packet is the end-of-connection sentinel, which is the last packet that the
+  /// handler receives.
   public static boolean isEnd(Packet packet) {
     return packet == END;
   }
 
-  /// @return whether it was written, which says nothing about whether it arrived
+  /// @return whether the packet was written, which does not mean that it arrived
   public synchronized boolean send(Packet packet) {
     Link to = link;
     if (!open || to == null) {
@@ -140,9 +142,9 @@ public final class Endpoint {
     }
   }
 
-  /// Sends it and waits for its answer.
+  /// Sends a request and waits for the response.
   ///
-  /// @return null if the connection ended before
+  /// @return the response, or null if the connection ended first
   public @Nullable Packet ask(Packet packet) {
     if (!send(packet)) {
       return null;
@@ -167,7 +169,7 @@ public final class Endpoint {
     }
   }
 
-  /// @return null if the connection ended before it was accepted
+  /// @return the CONNACK, or null if the connection ended before it was accepted
   public Packet.@Nullable Connack connect(Connecting options) {
     Packet response = ask(options.packet());
     if (response instanceof Packet.Connack connack) {
@@ -179,7 +181,7 @@ public final class Endpoint {
     return null;
   }
 
-  /// Ends it as a failing network does.
+  /// Resets the connection, as a network failure would.
   public void cut() {
     end(true);
   }
@@ -188,9 +190,9 @@ public final class Endpoint {
     end(false);
   }
 
-  /// DISCONNECT in order.
+  /// Sends DISCONNECT to end the connection cleanly.
   ///
-  /// @return whether the server closed then, within a minute
+  /// @return whether the server then closed the connection within a minute
   public boolean disconnect() {
     send(new Packet.Disconnect(ReasonCode.SUCCESS, Properties.NONE));
     try {
@@ -214,7 +216,8 @@ public final class Endpoint {
 
   private void end(boolean reset) {
     if (open) {
-      endedNanos = System.nanoTime(); // before the broker can see the end, which starts its delays
+      // record the time before the broker can see the close and start its delay timers
+      endedNanos = System.nanoTime();
       open = false;
     }
     Link to = link;

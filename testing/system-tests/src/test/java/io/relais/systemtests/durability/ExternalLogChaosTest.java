@@ -36,9 +36,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The rounds of [ClusterChaosTest] on a cluster whose log is in Kafka, RabbitMQ or Redis. The
-/// first round kills that server under load. A power cut of the nodes follows with Redis. The
-/// simulation plays their other faults, and so does this test if `relais.chaos.rounds` is set.
+/// Runs the rounds of [ClusterChaosTest] on a cluster whose log is in Kafka, RabbitMQ or Redis. The
+/// first round kills the log server under load. With Redis, a second round cuts the power of the
+/// nodes. Other node faults are covered by the simulation, and also by this test if
+/// `relais.chaos.rounds` is set.
 @Tag("faults")
 class ExternalLogChaosTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -47,7 +48,7 @@ class ExternalLogChaosTest {
   };
 
   @TempDir private Path home;
-  private String name = ""; // of the current cluster's log
+  private String name = ""; // the name of the current cluster's log
 
   @Test
   @Tag("release")
@@ -95,7 +96,7 @@ class ExternalLogChaosTest {
                     .hasMessageContaining("has only one replica"));
   }
 
-  /// A part of the test above, because three brokers take long to start.
+  /// Runs as part of the Kafka test above, because three brokers take a long time to start.
   private void a_topic_with_unsafe_settings_is_not_used(Admin admin, String url) throws Exception {
     admin.createTopics(List.of(new NewTopic("usual", 1, (short) 3))).all().get();
     String advice =
@@ -182,7 +183,7 @@ class ExternalLogChaosTest {
     }
   }
 
-  /// @param key names the log. Each cluster needs a new one
+  /// @param key the setting that names the log; each cluster needs a new log
   private void rounds(List<String> settings, String key, Runnable restartLog, Event... faults)
       throws IOException {
     List<Event> events = new ArrayList<>(List.of(Event.KILL_LOG));

@@ -6,17 +6,18 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// What is to arrive later, or never: wills and delayed messages. Deadlines count the time during
-/// which a broker ran, since nothing can come while none does.
+/// Tracks the wills and delayed messages that must arrive later, or must never arrive. Deadlines
+/// count only the time during which a broker was running, because nothing can arrive while the
+/// broker is down.
 ///
-/// Owner: guarded by itself.
+/// Owner: guarded by `this`.
 final class Fates {
-  /// How much later than due something may come. A will waits for 10 s if a node dies.
+  /// How late a message may arrive. If a node dies, a will is delayed by 10 s.
   static final Duration GRACE = Duration.ofSeconds(15);
 
-  /// @param key as [Consumer#count] has it
-  /// @param earliestNanos on the wall
-  /// @param deadlineUpNanos in time of the broker
+  /// @param key the message key, as defined by [Consumer#count]
+  /// @param earliestNanos the earliest allowed arrival, as a `System.nanoTime()` value
+  /// @param deadlineUpNanos the deadline, measured in broker uptime
   private record Fate(String key, int least, int most, long earliestNanos, long deadlineUpNanos) {}
 
   private final Consumer watcher;
@@ -45,30 +46,31 @@ final class Fates {
     return up ? upBefore + System.nanoTime() - upSince : upBefore;
   }
 
-  /// Publishes a message that the server is to hold back for a while.
+  /// Publishes a delayed message.
   ///
-  /// @return as [Producer#publish]
+  /// @return the result of [Producer#publish]
   int delay(Producer producer, int seconds, int qos) {
     String topic = "d/" + producer.id();
     long before = System.nanoTime();
     int sent = producer.publish("$delayed/" + seconds + "/", topic, qos, false, Book::payload);
     if (sent > 0) {
-      // It is sent again until it is acknowledged, at QoS 1 maybe twice.
+      // The message is resent until it is acknowledged, so at QoS 1 it may arrive more than once.
       expect(
           topic + " " + Book.head(topic, sent),
           1,
           qos == 2 ? 1 : Integer.MAX_VALUE,
           before + TimeUnit.SECONDS.toNanos(seconds),
-          // Acknowledged maybe only after the restart, which is when its time begins.
+          // The message may be acknowledged only after the restart, in which case its delay starts
+          // then.
           Duration.ofSeconds(seconds).plus(Chaos.TIMEOUT));
     }
     return sent;
   }
 
-  /// @param minCount how often it must come
-  /// @param maxCount how often it may come
-  /// @param notBeforeNanos on the wall
-  /// @param due from now, in time of the broker
+  /// @param minCount how often the message must arrive
+  /// @param maxCount how often the message may arrive
+  /// @param notBeforeNanos the earliest allowed arrival, as a `System.nanoTime()` value
+  /// @param due how much broker uptime may pass from now until the message is due
   synchronized void expect(
       String key, int minCount, int maxCount, long notBeforeNanos, Duration due) {
     history.note("expect [%s] %d to %d times, due in %s".formatted(key, minCount, maxCount, due));
@@ -81,9 +83,9 @@ final class Fates {
             upNanos() + due.plus(GRACE).toNanos()));
   }
 
-  /// Holds all that is pending to what came.
+  /// Checks all pending expectations against the messages that have arrived.
   ///
-  /// @return how many still wait
+  /// @return the number of messages that are still awaited
   synchronized int check() {
     long now = upNanos();
     int waiting = 0;

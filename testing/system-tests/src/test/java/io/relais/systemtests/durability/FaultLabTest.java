@@ -46,7 +46,7 @@ class FaultLabTest {
     assertThat(live).contains(recorded);
   }
 
-  /// The other bugs lie above the log. `SimulationTest` plants those.
+  /// The other injectable bugs are in layers above the log, and `SimulationTest` covers them.
   @Test
   void the_lab_notices_a_missing_sync() {
     Weakening bug = Weakening.NO_SYNC;

@@ -25,11 +25,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A real file system of 64 MiB that fills up: what is new is refused while there is still room to
-/// read, acknowledge and clean up, and taken again once there is room.
+/// Fills up a real 64 MiB file system. The broker must refuse new messages while it still has room
+/// to read, acknowledge and clean up, and must accept them again once space is free.
 @Tag("faults")
 class FullDiskTest {
-  // Of chance, since the store would make zeros small when it merges its files.
+  // Random bytes, because the store would compress zeros during compaction.
   private static final byte[] KIBIBYTES_64 = new byte[64 * 1024];
 
   static {
@@ -76,7 +76,8 @@ class FullDiskTest {
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(process.waitFor(10, TimeUnit.SECONDS)).isTrue();
-    // Where even root may not mount, like in some containers, the message says so.
+    // In some containers, even root may not mount. The test is then skipped with the command's
+    // output as the reason.
     assumeTrue(process.exitValue() == 0, String.join(" ", command) + ": " + output);
   }
 
@@ -96,7 +97,8 @@ class FullDiskTest {
       while (stored < MESSAGES_MAX && refusedInARow < REFUSED_WHEN_FULL) {
         reason = published(publisher, 1);
         if (reason.isError()) {
-          // While files are merged there is less room for a moment.
+          // Compaction temporarily reduces the free space, so one refusal does not mean that the
+          // disk is full.
           refusedInARow++;
           Awaitility.await().pollDelay(Duration.ofMillis(200)).until(() -> true);
         } else {
@@ -111,7 +113,7 @@ class FullDiskTest {
           .isEqualTo(ReasonCode.QUOTA_EXCEEDED);
       assertThat(stored).isGreaterThan(16);
       assertThat(published(publisher, 2)).as("of PUBREC").isEqualTo(ReasonCode.QUOTA_EXCEEDED);
-      // What needs no room goes on.
+      // Operations that need no disk space still work.
       publisher.expectSilence();
     }
     try (MqttSocket older = new MqttSocket("O", broker.link(), MQTT_3_1_1)) {
@@ -148,7 +150,9 @@ class FullDiskTest {
     return new Packet.Publish(false, qos, false, "full/x", packetId, Properties.NONE, KIBIBYTES_64);
   }
 
-  /// @return the reason of PUBACK or PUBREC; a message that is taken is released
+  /// Publishes a message, and completes the QoS 2 flow if the message is accepted.
+  ///
+  /// @return the reason code of the PUBACK or PUBREC
   private static ReasonCode published(MqttSocket publisher, int qos) {
     int id = publisher.nextPacketId();
     publisher.send(publish(qos, id));

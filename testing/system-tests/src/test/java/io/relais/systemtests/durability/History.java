@@ -10,10 +10,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// What happened in the current round, and what of it must not have happened.
+/// Records the events of the current round, and the violations among them.
 ///
-/// Owner: any thread; guarded by itself. Limits: the last 200,000 lines of 400 characters, the
-/// first 200 violations.
+/// Owner: any thread; guarded by `this`. Limits: keeps the last 200,000 lines, truncated to 400
+/// characters each, and the first 200 violations.
 public final class History {
   private static final int LINES_MAX = 200_000;
   private static final int LINE_MAX = 400;
@@ -28,8 +28,8 @@ public final class History {
     this(false);
   }
 
-  /// @param mayDisconnect whether the server may end any connection, as a cluster does whose nodes
-  ///   die
+  /// @param mayDisconnect whether the server is allowed to close any connection, as a cluster is
+  ///   when its nodes die
   History(boolean mayDisconnect) {
     this.turnsAway = mayDisconnect;
   }
@@ -51,7 +51,8 @@ public final class History {
     }
   }
 
-  /// The server has turned a client away, or does not answer.
+  /// Records that the server rejected a client or did not respond. This is a violation unless the
+  /// server is allowed to close connections.
   public synchronized void failure(String description) {
     if (turnsAway) {
       note(description);
@@ -64,7 +65,7 @@ public final class History {
     return List.copyOf(violations);
   }
 
-  /// Begins a round: earlier lines go, unless something is to be told of them.
+  /// Begins a round. Earlier lines are discarded unless there are violations to report.
   public synchronized void begin(String round) {
     if (violations.isEmpty()) {
       lines.clear();
@@ -72,7 +73,7 @@ public final class History {
     note(round);
   }
 
-  /// The last lines.
+  /// Returns the last `count` lines.
   public synchronized List<String> last(int count) {
     return lines.stream().skip(Math.max(0, lines.size() - count)).toList();
   }

@@ -13,20 +13,22 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/// Clients that come and go, for what becomes of their wills and sessions.
+/// Clients that connect and disconnect, to check what happens to their wills and sessions.
 ///
 /// Owner: one thread at a time.
 final class Leavers {
   private enum Kind {
-    /// Its connection ends by the crash and it never comes back: the will comes once.
+    /// The crash ends the connection and the client never returns, so the will is published once.
     LOST,
-    /// Likewise, yet it is back before the will's delay is over: the will never comes.
+    /// Like `LOST`, but the client returns before the will delay has passed, so the will is never
+    /// published.
     RETURNING,
-    /// Its session ends long before the will's delay: the will comes once, when it does.
+    /// The session expires long before the will delay has passed, so the will is published once, at
+    /// expiry.
     EXPIRING,
-    /// Says goodbye: the will never comes.
+    /// The client sends DISCONNECT, so the will is never published.
     TIDY,
-    /// Its session stays, without a will.
+    /// The client has no will, and its session must survive.
     LASTING
   }
 
@@ -67,11 +69,11 @@ final class Leavers {
     this.watcher = watcher;
   }
 
-  /// Connects one more client, and ends some connections.
+  /// Connects one more client, and sometimes ends its connection right away.
   ///
-  /// @param acknowledged publishes what the watcher's session keeps and waits for the ack, so that
-  ///   what happened before is in the log
-  /// @return false if its connection ended before CONNACK
+  /// @param acknowledged a producer that publishes a message to the watcher's session and waits for
+  ///   the ack, which proves that earlier events are in the log
+  /// @return false if the new connection ended before CONNACK
   boolean come(InetSocketAddress to, Random random, Producer acknowledged) {
     Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
     int delay =
@@ -117,7 +119,7 @@ final class Leavers {
               && acknowledged.publish("", "d/witness", 1, false, Book::payload) > 0
               && acknowledged.settle(Duration.ofSeconds(5));
       leaver.gone = true;
-      // DISCONNECT has no ack: only what is acknowledged after it shows that it counts.
+      // DISCONNECT has no ack, so only a later acknowledged message proves that it was persisted.
       fates.expect(leaver.will(), 0, logged ? 0 : 1, System.nanoTime(), Duration.ofSeconds(2));
     } else if (kind != Kind.RETURNING && random.nextInt(3) == 0) {
       leaver.endpoint.cut();
@@ -149,7 +151,7 @@ final class Leavers {
     }
   }
 
-  /// All connections end now, by the crash.
+  /// Ends all connections because of the crash.
   void crash() {
     for (Leaver leaver : present) {
       leaver.endpoint.cut();
@@ -157,7 +159,7 @@ final class Leavers {
     }
   }
 
-  /// After the restart: some are back, and sessions are there or not.
+  /// After the restart, reconnects some of the clients and checks whether their sessions exist.
   void verify(InetSocketAddress to) {
     for (Leaver leaver : present) {
       if (!leaver.accepted) {
@@ -166,10 +168,10 @@ final class Leavers {
       if (leaver.kind == Kind.RETURNING) {
         long offlineNanos = System.nanoTime() - leaver.endpoint.endedNanos();
         if (offlineNanos > TimeUnit.SECONDS.toNanos(leaver.delaySeconds)) {
-          continue; // the restart took so long that the will may have come
+          continue; // the restart took so long that the will may have been published
         }
         expectSession(to, leaver, true);
-        // Not only at its deadline: [Fates] looks at any time whether it came.
+        // [Fates] checks at any time that the will has not arrived, not only at the deadline.
         fates.expect(
             leaver.will(), 0, 0, System.nanoTime(), Duration.ofSeconds(leaver.delaySeconds));
       } else if (leaver.kind == Kind.LASTING) {
@@ -180,7 +182,7 @@ final class Leavers {
     for (Iterator<Leaver> ended = expiring.iterator(); ended.hasNext(); ) {
       Leaver leaver = ended.next();
       if (watcher.count(leaver.will()) > 0) {
-        // Its will came since the session had ended.
+        // The will has arrived, so the session must have expired.
         expectSession(to, leaver, false);
         ended.remove();
       }

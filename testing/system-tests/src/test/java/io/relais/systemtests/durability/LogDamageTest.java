@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The newest log of a store that was killed, cut off at some byte or changed at one. A cut is what
-/// crashes leave: the start gives everything up to it. A change before the end is damage: the start
-/// says where.
+/// Truncates the newest write-ahead log of a killed store, or changes one byte in it. Truncation is
+/// a normal result of a crash, so startup must recover everything before the cut. A change before
+/// the end is corruption, so startup must report its position.
 @Tag("faults")
 class LogDamageTest {
   private static final int MESSAGES = 40;
@@ -38,17 +38,17 @@ class LogDamageTest {
 
   @TempDir private Path home;
 
-  /// How long the log was when message i had been acknowledged.
+  /// The length of the log after each message was acknowledged, indexed by message number.
   private final List<Long> lengths = new ArrayList<>();
 
   private Path data() {
     return home.resolve("data");
   }
 
-  /// Makes a store with 40 messages and kills its process.
+  /// Creates a store with 40 messages and kills its process.
   ///
-  /// @param lastBytes how large the last message is
-  /// @return its newest log
+  /// @param lastBytes the size of the last message
+  /// @return the store's newest log file
   private Path fill(int lastBytes) throws IOException {
     Path data = data();
     RelaisProcess broker = RelaisProcess.start(Map.of(), "store=disk", "data=" + data);
@@ -110,8 +110,8 @@ class LogDamageTest {
     }
   }
 
-  /// Disks write pages in the order they like: of a write whose sync never came back, later pages
-  /// may be there without the first one.
+  /// Disks write pages in any order. If the sync of a write never completed, later pages of the
+  /// write may be present without the first page.
   @Test
   void a_page_that_is_missing_in_the_last_write_is_an_end_like_any_other() throws IOException {
     Path log = fill(200_000);
@@ -171,7 +171,8 @@ class LogDamageTest {
     return copy;
   }
 
-  /// How many of the messages are there, which must be the first ones, in order.
+  /// Returns how many messages the store contains, and checks that they are the first messages
+  /// sent, in order.
   private static int messagesIn(Path data, String description) {
     try (var broker = EmbeddedRelais.start("store=disk", "data=" + data);
         MqttSocket keeper = new MqttSocket("K", broker.link(), MQTT_5);

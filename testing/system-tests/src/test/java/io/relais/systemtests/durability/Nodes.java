@@ -4,46 +4,48 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Random;
 
-/// The nodes of a cluster that a test kills and cuts off, each known by its number from 0.
+/// The nodes of a cluster, numbered from 0, that a test can kill and partition.
 ///
-/// Owner: the test's thread; any thread may ask for an address.
+/// Owner: the test thread; any thread may call [#address].
 interface Nodes extends AutoCloseable {
   int COUNT = 3;
 
-  /// Where clients reach it, as of its last start.
+  /// Returns the address at which the node has accepted clients since its last start.
   InetSocketAddress address(int node);
 
-  /// The one that leads, or any other if nobody does.
+  /// Returns the leader, or any node if there is no leader.
   int leader();
 
-  /// As SIGKILL.
+  /// Kills the node, as SIGKILL does.
   void kill(int node);
 
-  /// It has been killed, and now its disk loses what was not synced.
+  /// Makes the disk of a killed node lose the data that was not synced.
   ///
-  /// @return what was lost
+  /// @return a description of what was lost
   String cutPower(int node, Random random);
 
-  /// Starts these again, and returns when they serve.
+  /// Restarts the given nodes, and returns when they are serving clients.
   void start(Iterable<Integer> nodes);
 
-  /// It runs on and does not reach the others, until [#heal].
+  /// Cuts the node off from the others until [#heal] is called. The node is not killed.
   void cutOff(int node);
 
   void heal(int node);
 
-  /// Kills the server of an external log, and returns when it runs again.
+  /// Kills and restarts the server of an external log, and returns when the server is running
+  /// again.
   default void restartLog() {
     throw new IllegalStateException("These nodes keep their log themselves");
   }
 
-  /// After which the others give up a node that is cut off.
+  /// Returns how long a node must be cut off before the other nodes declare it dead.
   Duration silence();
 
-  /// What is not the same on all nodes, once they are at rest; empty: nothing.
+  /// Describes how the nodes' states differ once they are idle, or returns an empty string if they
+  /// are identical.
   String difference();
 
-  /// What they printed.
+  /// Returns the output of all nodes.
   String output();
 
   @Override

@@ -19,20 +19,21 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Three processes, each on a disk of its own that can lose its power. One that is cut off is
-/// stopped (SIGSTOP): the others hear nothing of it, and it does not know.
+/// Three node processes, each with its own disk that can lose power. A node is cut off by
+/// suspending it with SIGSTOP, so the other nodes receive nothing from it and the node itself does
+/// not notice.
 final class ProcessNodes implements Nodes {
 
   private static final Pattern LEADS = Pattern.compile("(This node|n\\d) leads the cluster");
 
   private final List<FaultyDisk> disks = new ArrayList<>();
-  private final Map<Integer, String> cuts = new TreeMap<>(); // the last one of each node
+  private final Map<Integer, String> cuts = new TreeMap<>(); // the last power cut of each node
   private final List<String> settings = new ArrayList<>();
   private final AtomicReferenceArray<RelaisProcess> processes = new AtomicReferenceArray<>(COUNT);
 
   private final Runnable restartLog;
 
-  /// With a Raft log.
+  /// Creates a cluster with a Raft log.
   ProcessNodes(Path home) {
     this(home, List.of(), () -> {});
   }
@@ -67,7 +68,7 @@ final class ProcessNodes implements Nodes {
     return processes.get(node).tcp();
   }
 
-  /// As the nodes said last.
+  /// Determines the leader from the nodes' most recent output.
   @Override
   public int leader() {
     for (int node = 0; node < COUNT; node++) {
@@ -155,7 +156,8 @@ final class ProcessNodes implements Nodes {
     return Duration.ofSeconds(12);
   }
 
-  /// Nobody can look into the state of another process. But the nodes compare their digests.
+  /// The test cannot inspect the state of another process, so it relies on the nodes comparing
+  /// their digests.
   @Override
   public String difference() {
     if (output().contains("differs from the data")) {

@@ -12,12 +12,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A client that publishes at QoS 1 and 2 and keeps its side of the protocol over all restarts of
-/// the broker: after a reconnect it sends again what was not acknowledged, in the old order, with
-/// the old packet ids, and PUBREL for what was received.
+/// A client that publishes at QoS 1 and 2 and follows the protocol across broker restarts. After
+/// reconnecting, it resends unacknowledged messages in their original order and with their original
+/// packet ids, and sends PUBREL for messages that already have a PUBREC.
 ///
-/// Owner: guarded by itself; the endpoint's reader and the test's threads use it. Limits: its
-/// window.
+/// Owner: guarded by `this`; used by the endpoint's reader thread and the test's threads. Limits:
+/// at most `WINDOW` messages in flight.
 final class Producer {
   private static final int WINDOW = 8;
 
@@ -42,9 +42,9 @@ final class Producer {
     return id;
   }
 
-  /// Connects and sends what is still in flight once more.
+  /// Connects and resends the messages that are still in flight.
   ///
-  /// @return whether the connection stands
+  /// @return whether the connection was established
   boolean resume(InetSocketAddress to) {
     Endpoint before;
     synchronized (this) {
@@ -55,7 +55,7 @@ final class Producer {
       before.awaitEnd();
     }
     Endpoint fresh = new Endpoint(id, history, to, version, this::onPacket);
-    // Set before the answer comes, since acks may come right behind it.
+    // Set the endpoint before CONNACK arrives, because acks may follow immediately.
     synchronized (this) {
       endpoint = fresh;
     }
@@ -66,7 +66,7 @@ final class Producer {
     synchronized (this) {
       if (known && !connack.sessionPresent()) {
         history.violation(id + ": the session of a publisher is gone, its CONNACK was seen before");
-        // As the standard says, its state goes with it.
+        // As the standard requires, discard the client's QoS 2 state along with the session.
         inFlight.forgetPubrecs();
       }
       known = true;
@@ -75,10 +75,10 @@ final class Producer {
     return true;
   }
 
-  /// Publishes the next message of a topic once there is room in the window.
+  /// Publishes the topic's next message as soon as the window has room.
   ///
-  /// @param prefix before the topic on the wire: empty, or `$delayed/SECONDS/`
-  /// @return its number, or 0 if the connection ended before it was sent
+  /// @param prefix the string to prepend to the topic in the packet: empty, or `$delayed/SECONDS/`
+  /// @return the message's number, or 0 if the connection ended before the message was sent
   int publish(String prefix, String topic, int qos, boolean retain, Payload payload) {
     synchronized (this) {
       Endpoint to = awaitInFlight(WINDOW - 1, Duration.ofSeconds(30));
@@ -95,14 +95,15 @@ final class Producer {
               inFlight.nextPacketId(0xFFFF),
               Properties.NONE,
               payload.of(topic, number));
-      // From here on it is sent again until it is acknowledged, whatever becomes of the connection.
+      // From now on, the message is resent until it is acknowledged, whatever happens to the
+      // connection.
       inFlight.add(publish, new Message(topic, number));
       to.send(publish);
       return number;
     }
   }
 
-  /// What a message says.
+  /// Generates the payload of a message.
   interface Payload {
     byte[] of(String topic, int number);
   }
@@ -114,7 +115,7 @@ final class Producer {
     }
   }
 
-  /// @return null if the connection ended, or time
+  /// @return the endpoint, or null if the connection ended or the wait timed out
   private synchronized @Nullable Endpoint awaitInFlight(int maxInFlight, Duration within) {
     long end = System.nanoTime() + within.toNanos();
     while (true) {

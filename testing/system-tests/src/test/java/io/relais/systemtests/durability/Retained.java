@@ -15,9 +15,9 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// A few topics whose retained messages one publisher changes all the time.
+/// A few topics whose retained messages are constantly changed by one publisher.
 ///
-/// Owner: any thread; it has no state of its own.
+/// Owner: any thread; this class has no mutable state.
 final class Retained {
   private static final int TOPICS = 4;
   private static final String FENCE = "retained-fence";
@@ -30,29 +30,30 @@ final class Retained {
     this.history = history;
   }
 
-  /// Retains what [#verify] finds last.
+  /// Publishes the retained fence message, which [#verify] receives last.
   void begin(Producer producer) {
     producer.publish("", FENCE, 1, true, Book::payload);
   }
 
-  /// Each topic has one QoS. After a reconnect, messages of QoS 1 count again and those of QoS 2 do
-  /// not, so an older one of QoS 1 could rightly take the place of a newer one of QoS 2.
+  /// Publishes a retained message to a random topic. Each topic uses a fixed QoS: after a
+  /// reconnect, resent QoS 1 messages are applied again but QoS 2 messages are not, so an older QoS
+  /// 1 message could legitimately replace a newer QoS 2 message.
   ///
-  /// @return as [Producer#publish]
+  /// @return the result of [Producer#publish]
   int publish(Producer producer, Random random) {
     int topic = random.nextInt(TOPICS);
     return producer.publish("", "r/" + topic, 1 + topic % 2, true, Retained::payload);
   }
 
-  /// Each seventh takes the retained message away.
+  /// Every seventh payload is empty, which deletes the retained message.
   private static byte[] payload(String topic, int number) {
     return number % 7 == 0 ? new byte[0] : Book.payload(topic, number);
   }
 
-  /// Before any publisher is back: each retained message is the last one that was acknowledged, or
-  /// a later one that was sent.
+  /// Checks that each retained message is either the last acknowledged one or one that was sent
+  /// later. Must be called before any publisher reconnects.
   ///
-  /// @return false if they could not all be read
+  /// @return false if not all retained messages could be read
   boolean verify(InetSocketAddress to, Duration timeout) {
     Map<String, byte[]> found = new HashMap<>();
     CountDownLatch fence = new CountDownLatch(1);

@@ -9,17 +9,17 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// A shared group whose members have persistent sessions. Together they get each message, and at
-/// QoS 2 one of them gets it once.
+/// A shared subscription group whose members have persistent sessions. Every message must reach at
+/// least one member, and a QoS 2 message must be delivered exactly once.
 ///
-/// Owner: the test's thread; any thread may publish.
+/// Owner: the test thread; any thread may publish.
 final class Sharing {
   private static final String TOPIC = "g/";
 
   private final Book book;
   private final List<Consumer> members = new ArrayList<>();
 
-  /// Up to which message of each topic all have come.
+  /// For each topic, the number up to which messages have already been checked.
   private final Map<String, Integer> complete = new TreeMap<>();
 
   Sharing(Book book, History history) {
@@ -34,15 +34,15 @@ final class Sharing {
     return members;
   }
 
-  /// @return as [Producer#publish]
+  /// @return the result of [Producer#publish]
   static int publish(Producer producer, Random random) {
     int qos = 1 + random.nextInt(2);
     return producer.publish("", TOPIC + producer.id() + "/q" + qos, qos, false, Book::payload);
   }
 
-  /// Waits until all messages have come, as long as all members are connected.
+  /// Waits until all messages have arrived, a member disconnects, or the deadline passes.
   ///
-  /// @return what is wrong then
+  /// @return the violations found at that point
   List<String> wrong(long untilNanos) {
     while (true) {
       List<String> violations = new ArrayList<>();
@@ -74,7 +74,8 @@ final class Sharing {
     return members.stream().mapToInt(member -> member.count(key)).sum();
   }
 
-  /// Whatever was wrong is told, and what was sent until now is not looked at again.
+  /// Excludes all messages sent so far from later checks, because their violations have already
+  /// been reported.
   void forgive() {
     complete.putAll(book.sent());
   }

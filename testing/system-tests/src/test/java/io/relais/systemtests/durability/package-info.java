@@ -1,5 +1,5 @@
-/// What survives: kills, power cuts, disks that fail, fill up or are slow.
-/// `docs/internals/crash-tests.md` tells it.
+/// Tests which data survives kills, power cuts, and disks that fail, fill up or are slow. See
+/// `docs/internals/crash-tests.md`.
 @NullMarked
 package io.relais.systemtests.durability;
 

@@ -55,7 +55,7 @@ class DiscoveryTest {
             .collect(Collectors.joining());
   }
 
-  /// @param lines each a topic and its payload
+  /// @param lines one message per line, as a topic and a payload separated by a space
   private MqttSocket retain(String lines) {
     MqttSocket client = relais.clients().connected(MQTT_5);
     lines

@@ -18,13 +18,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Compares our templates with Python's Jinja2. `-Drelais.templates=FILE` takes other lines, like
-/// those of a firmware.
+/// Compares the output of Relais templates with Python's Jinja2. Use `-Drelais.templates=FILE` to
+/// test other templates, such as those of a device firmware.
 @Tag("servers")
 class JinjaTest {
   private static final long NOW_MILLIS = 1_772_366_400_000L;
 
-  /// Jinja2 with the filters that the manual of Home Assistant describes. An error prints `!`.
+  /// A script that runs Jinja2 with the filters described in the Home Assistant manual. It prints
+  /// `!` for a template that fails.
   private static final String PYTHON =
       """
       import json, math, sys, jinja2

@@ -26,10 +26,10 @@ import javax.net.ssl.SSLSocket;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
-/// Local stand-ins for ntfy, Telegram, a Slack webhook and a mail server. No test reaches the real
+/// Local fakes of ntfy, Telegram, a Slack webhook and a mail server. No test contacts the real
 /// services.
 public final class StandIns implements AutoCloseable {
-  /// Each begins with its service.
+  /// The received messages, each prefixed with the name of its service.
   public final List<String> messages = new CopyOnWriteArrayList<>();
 
   volatile boolean isDown;
@@ -135,7 +135,8 @@ public final class StandIns implements AutoCloseable {
     }
   }
 
-  /// With a certificate for another name, which nobody trusts.
+  /// Makes the mail server require STARTTLS, with an untrusted certificate for a different host
+  /// name.
   void requireStartTls() {
     var ca = new CertificateAuthority("Untrusted");
     mailTls = ca.sslContext(ca.issue(new X500Principal("CN=other")));

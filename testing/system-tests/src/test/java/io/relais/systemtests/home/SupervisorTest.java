@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// A node announces itself to a stand-in of the API of Home Assistant's Supervisor.
+/// Tests that a node announces itself to a fake of the Home Assistant Supervisor API.
 class SupervisorTest {
   private final Map<String, JsonNode> posted = new ConcurrentHashMap<>();
   @AutoClose private final FakeHttpServer supervisor = new FakeHttpServer().on("/", this::answer);

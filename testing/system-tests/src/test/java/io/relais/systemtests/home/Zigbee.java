@@ -13,14 +13,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/// Plays Zigbee2MQTT. `zigbee2mqtt.jsonl` has what the Home Assistant extension of the npm package
-/// zigbee2mqtt 2.14.1 published for five models.
+/// Simulates Zigbee2MQTT. `zigbee2mqtt.jsonl` contains the messages that the Home Assistant
+/// extension of the npm package zigbee2mqtt 2.14.1 published for five device models.
 public final class Zigbee {
   public static final String FREEZER = "ha:zigbee2mqtt_0x0000000000000d52";
 
   private Zigbee() {}
 
-  /// Publishes states before their configs, as the real one does.
+  /// Publishes the device states before their configs, as the real Zigbee2MQTT does.
   public static MqttSocket start(EmbeddedRelais relais) throws IOException {
     MqttSocket gateway = relais.clients().open(MQTT_5).timeout(ProcessCluster.TIMEOUT);
     gateway.connect("mqttjs_8f3a1c2e");

@@ -1,4 +1,4 @@
-/// Devices by name, boards, and alarms on their way to people.
+/// Tests of device discovery, boards, and alarm notifications.
 @NullMarked
 package io.relais.systemtests.home;
 

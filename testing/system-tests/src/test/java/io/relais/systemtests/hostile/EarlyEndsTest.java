@@ -31,14 +31,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Connections that end at any stage leave nothing behind of the memory that they held.
+/// Checks that a connection releases all its memory, whichever stage it ends in.
 class EarlyEndsTest {
   private static final HeldBytes NOTHING = new HeldBytes(0, 0, 0);
   private static final byte[] PUBLISH =
       Wire.encode(
           new Packet.Publish(false, 0, false, "a", 0, Properties.NONE, new byte[200_000]), MQTT_5);
 
-  /// How far a connection gets, and what it holds then.
+  /// How far a connection gets, which determines the memory that it holds.
   private enum Stage {
     SILENT,
     HALF_A_CONNECT,
@@ -63,7 +63,8 @@ class EarlyEndsTest {
 
   private final List<Socket> sockets = new ArrayList<>();
 
-  /// Lets everybody in but `wrong`; `late` waits until it is told.
+  /// Accepts every user except `wrong`. The login of `late` stays pending until the test completes
+  /// it.
   private final class Slow implements AuthenticationSource {
     @Override
     public String name() {
@@ -99,14 +100,14 @@ class EarlyEndsTest {
     }
     Collections.shuffle(stages, random);
     for (Stage stage : stages) {
-      // Few ids, so that some take over the sessions of others.
+      // Use few client ids, so that some connections take over the sessions of others.
       bring(stage, "client" + random.nextInt(40));
     }
     awaitHeld(true);
 
     for (Socket socket : sockets) {
       if (random.nextBoolean()) {
-        socket.setSoLinger(true, 0); // a reset
+        socket.setSoLinger(true, 0); // makes close() send a reset
       }
       if (random.nextInt(4) == 0) {
         answerOne();
@@ -149,7 +150,7 @@ class EarlyEndsTest {
                 assertThat(held.senders()).isPositive();
               } else {
                 while (!waiting.isEmpty()) {
-                  answerOne(); // some asked only now
+                  answerOne(); // some logins may have started only now
                 }
                 assertThat(held).isEqualTo(NOTHING);
               }
@@ -190,7 +191,7 @@ class EarlyEndsTest {
     }
   }
 
-  /// The broker may close at any time.
+  /// Sends bytes, and tolerates that the broker may close the connection at any time.
   private static void trySending(OutputStream out, byte[] bytes) {
     try {
       out.write(bytes);

@@ -11,10 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Two clients that exchange messages one at a time for as long as a test lasts: each message has
-/// to arrive, in order and in time.
+/// Two clients that exchange messages, one at a time, for the duration of a test. Every message
+/// must arrive in order and on time.
 ///
-/// Owner: a thread of its own; the test's thread reads the results after it has ended.
+/// Owner: a dedicated thread; the test thread reads the results after that thread has ended.
 final class HealthyPair implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(5);
   private static final Duration LATENCY_MAX = Duration.ofSeconds(3);
@@ -56,9 +56,9 @@ final class HealthyPair implements AutoCloseable {
     }
   }
 
-  /// Ends the exchange.
+  /// Stops the exchange.
   ///
-  /// @return how it went, in words
+  /// @return a summary of the exchange
   /// @throws AssertionError if a message was lost or late
   String end() throws InterruptedException {
     ending = true;

@@ -55,8 +55,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
-/// One broker takes all of this, one family after another. Meanwhile a healthy pair of clients must
-/// notice nothing, and afterwards the process holds no more memory than before.
+/// Subjects a single broker to one kind of hostile input after another. A pair of healthy clients
+/// must be unaffected throughout, and afterwards the process must not hold more memory than before.
 @Tag("faults")
 class HostileInputTest {
   private static final int HELD_MEBIBYTES_MAX = 64;
@@ -94,8 +94,8 @@ class HostileInputTest {
             "listeners.3.transport=unix");
     authority = certificates.authority();
     memory = new ResidentMemory(broker.process().pid());
-    // What a process takes once and keeps is not what is looked for: a serial heap keeps what it
-    // has at the start, page by page as it is first used.
+    // Warm up, so that one-time memory growth is not mistaken for a leak: the pages of the serial
+    // collector's initial heap become resident on first use, and then stay resident.
     try (HealthyPair pair = new HealthyPair(broker);
         MqttSocket loud = new MqttSocket("L", broker.link(), MQTT_3_1_1)) {
       loud.connect("loud");
@@ -151,7 +151,7 @@ class HostileInputTest {
         continue;
       }
       if ((vector.bytes()[0] & 0xF0) == PacketType.CONNECT.headerByte()) {
-        // Refused in the words of whatever version it names.
+        // The format of the refusal depends on the protocol version in the CONNECT.
         try (Socket socket = dial(broker.tcp())) {
           send(socket, vector.bytes());
           if (isWhole(vector)) {
@@ -175,14 +175,15 @@ class HostileInputTest {
     assertThat(refused).isGreaterThan(100);
   }
 
-  /// Whether the bytes are one frame: of less or more than that, the broker waits for the rest.
+  /// Whether the bytes form exactly one frame. With fewer or more bytes, the broker waits for the
+  /// rest of a frame.
   private static boolean isWhole(PacketVectors.Vector vector) {
     byte[] bytes = vector.bytes();
     try {
       return PacketDecoder.frameLength(vector.version(), bytes, 0, bytes.length, Integer.MAX_VALUE)
           == bytes.length;
     } catch (MalformedPacket e) {
-      // seen without the rest
+      // the broker detects this error without waiting for more bytes
       return true;
     }
   }
@@ -211,7 +212,8 @@ class HostileInputTest {
         Wire.encode(
             new Packet.Publish(false, 0, false, "a", 0, Properties.NONE, new byte[700_000]),
             MQTT_3_1_1);
-    byte[] quarter = Arrays.copyOf(packet, 180_000); // for which room for all of it is made
+    // enough for the broker to allocate room for the whole packet
+    byte[] quarter = Arrays.copyOf(packet, 180_000);
     byte[] connect =
         Wire.encode(
             new Connecting(MQTT_5, "x".repeat(50_000)).username("y".repeat(60_000)).packet(),
@@ -268,7 +270,7 @@ class HostileInputTest {
     byte[] hello = new byte[1_000];
     System.arraycopy(Bytes.hex("16 03 01 03 E8 01 00 03 E4 03 03"), 0, hello, 0, 11);
 
-    // Byte by byte, for longer than the two seconds that a handshake may take.
+    // Send one byte at a time, for longer than the handshake timeout of two seconds.
     for (int i = 0; i < 25; i++) {
       for (int at = 0; at < slow.size(); at++) {
         byte[] handshake = at % 3 == 0 ? connect : at % 3 == 1 ? upgrade : hello;
@@ -345,7 +347,7 @@ class HostileInputTest {
   @Test
   void subscribers_that_never_read_cannot_use_up_the_memory_of_sockets() throws Exception {
     int many = 600;
-    // By a Unix socket, of which the kernel buffers little.
+    // Use a Unix socket, because the kernel buffers little data for it.
     for (int i = 0; i < many; i++) {
       SocketChannel nonReader = SocketChannel.open(StandardProtocolFamily.UNIX);
       opened.add(nonReader);
@@ -370,10 +372,10 @@ class HostileInputTest {
       publisher.expect(Packet.Pingresp.class);
     }
 
-    // Three quarters of direct memory, 384 MiB, and what the heap takes for 600 MB that pass.
+    // Allow for three quarters of the direct memory (384 MiB), plus the heap used while 600 MB pass
+    // through.
     assertThat(memory.mebibytes()).isLessThan(before + 600);
-    before +=
-        64; // that the allocator of direct memory keeps from now on, however often this happens
+    before += 64; // the direct memory allocator keeps this much, but does not grow on repeats
   }
 
   @Test
@@ -387,7 +389,7 @@ class HostileInputTest {
     send(client, Wire.encode(new Connecting(MQTT_5, "again").packet(), MQTT_5));
     assertThat(client.getInputStream().read()).isEqualTo(PacketType.CONNACK.headerByte());
 
-    client.startHandshake(); // another one, on the same connection
+    client.startHandshake(); // renegotiate on the same connection
 
     assertThatThrownBy(() -> client.getInputStream().transferTo(OutputStream.nullOutputStream()))
         .isInstanceOf(IOException.class)
@@ -506,7 +508,7 @@ class HostileInputTest {
     return socket;
   }
 
-  /// A connection whose CONNACK was read.
+  /// Connects a client and reads its CONNACK.
   private Socket connected(String clientId, ProtocolVersion version) throws IOException {
     Socket socket = dial(broker.tcp());
     send(socket, Wire.encode(new Connecting(version, clientId).packet(), version));
@@ -517,19 +519,20 @@ class HostileInputTest {
     return socket;
   }
 
-  /// @return false if the broker has closed
+  /// @return false if the broker has closed the connection
   private static boolean send(Socket socket, byte[] bytes) {
     try {
       socket.getOutputStream().write(bytes);
       return true;
     } catch (IOException e) {
-      // The broker may close on such a peer at any time.
+      // The broker may disconnect a misbehaving peer at any time.
       return false;
     }
   }
 
-  /// Sends a packet this many times, or until the broker closes or the time is up: one that holds
-  /// this peer back lets it wait for ever.
+  /// Sends a packet the given number of times, or until the broker closes the connection or the
+  /// time is up. The time limit is needed because a broker that applies backpressure could block
+  /// the sender forever.
   private static void flood(Socket socket, byte[] packet, int times, Duration within)
       throws Exception {
     CompletableFuture<Void> sending =
@@ -546,7 +549,7 @@ class HostileInputTest {
                   out.write(block.toArray());
                 }
               } catch (IOException e) {
-                // shown out, or closed below
+                // disconnected by the broker, or closed by the code below
                 Thread.onSpinWait();
               }
             });
@@ -563,19 +566,20 @@ class HostileInputTest {
     try {
       socket.getInputStream().transferTo(OutputStream.nullOutputStream());
     } catch (IOException e) {
-      // the end of it, one way or the other
+      // the connection has ended, and it does not matter how
       return;
     }
   }
 
-  /// The broker ends this connection, whatever it says before.
+  /// Waits until the broker closes the connection, and discards anything that the broker sends
+  /// first.
   private static void awaitEnd(Socket socket) throws IOException {
     try {
       socket.getInputStream().transferTo(OutputStream.nullOutputStream());
     } catch (SocketTimeoutException e) {
       throw new AssertionError("the broker did not end a connection within 10 s", e);
     } catch (IOException e) {
-      // a reset is an end too
+      // a reset also ends the connection
       assertThat(e.getMessage()).containsAnyOf("reset", "Broken pipe", "abort");
     }
     socket.close();

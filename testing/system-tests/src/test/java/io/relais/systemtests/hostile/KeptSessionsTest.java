@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// What a node keeps for clients has an end, and who asks for more is told so.
+/// Checks that the state a node stores for clients is limited, and that clients beyond the limit
+/// get an error.
 class KeptSessionsTest {
   @RegisterExtension
   private static final EmbeddedRelais relais =
@@ -40,7 +41,7 @@ class KeptSessionsTest {
     assertThat(relais.count(Counter.STORE_REFUSED_CONNECTS)).isEqualTo(refused + 2);
     MqttSocket again = clients.open(MQTT_5);
     assertThat(again.connect(first, Connecting::persistent).sessionPresent()).isTrue();
-    clients.open(MQTT_5).connect(clients.id()); // needs none
+    clients.open(MQTT_5).connect(clients.id()); // needs no stored session
     again.disconnect();
   }
 

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// One client cannot fill the memory with filters and aliases that are few and long.
+/// Checks that one client cannot fill the memory with a few very long filters or aliased topics.
 class LongNamesTest {
   private static final String LONG = "x".repeat(60_000);
   @RegisterExtension private static final EmbeddedRelais relais = EmbeddedRelais.start();
@@ -51,7 +51,8 @@ class LongNamesTest {
   void long_topics_get_few_aliases() {
     MqttSocket client = clients.open(MQTT_5);
     client.connect(clients.id());
-    client.send(withAlias("a" + LONG, 1)).send(withAlias("b" + LONG, 1)); // in place of the first
+    // replaces the first topic
+    client.send(withAlias("a" + LONG, 1)).send(withAlias("b" + LONG, 1));
     client.publish("still/there", "", 1);
 
     client.send(withAlias("c" + LONG, 2));

@@ -9,16 +9,16 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
-/// The memory of another process as the kernel counts it.
+/// The resident memory of another process, as reported by the kernel.
 public record ResidentMemory(long pid) {
   private static final Duration RETURN_MAX = Duration.ofSeconds(30);
 
-  /// VmRSS in MiB.
+  /// Returns VmRSS in MiB.
   public int mebibytes() {
     return mebibytes("VmRSS:");
   }
 
-  /// Without the pages of files, which the kernel can evict.
+  /// Returns the resident memory in MiB without file-backed pages, which the kernel can evict.
   public int anonymousMebibytes() {
     return mebibytes("RssAnon:");
   }
@@ -36,8 +36,8 @@ public record ResidentMemory(long pid) {
     throw new IllegalStateException("process " + pid + " has no " + field);
   }
 
-  /// Asks its JVM for a full collection. A serial heap never shrinks between collections, so this
-  /// tells what is held from what was merely not collected yet.
+  /// Triggers a full garbage collection in the process. The serial collector's heap never shrinks
+  /// between collections, so this separates live memory from uncollected garbage.
   public void collect() {
     try {
       Process jcmd =
@@ -62,7 +62,7 @@ public record ResidentMemory(long pid) {
     }
   }
 
-  /// The beginning of the heap's histogram.
+  /// Returns the first lines of the heap's class histogram.
   public String largestClasses() {
     String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
     return String.join(
@@ -70,7 +70,7 @@ public record ResidentMemory(long pid) {
         Commands.run(jcmd, String.valueOf(pid), "GC.class_histogram").lines().limit(10).toList());
   }
 
-  /// Waits up to 30 s until it is at most this much.
+  /// Waits up to 30 s until the resident memory is at most the given number of MiB.
   public void awaitAtMost(int mebibytes) {
     Awaitility.await("resident memory of at most " + mebibytes + " MiB")
         .atMost(RETURN_MAX)

@@ -11,9 +11,11 @@ import java.nio.file.Files;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// The JVM options that users get are the options under test, and they keep Netty's memory checks.
+/// Checks that the tests run with the JVM options that are shipped to users, and that these options
+/// keep Netty's memory checks enabled.
 class ShippedOptionsTest {
-  /// A PROXY v2 header for a client with a verified certificate, up to the length of its name.
+  /// The start of a PROXY v2 header for a client with a verified certificate. It ends just before
+  /// the length of the common name.
   private static final String HEADER =
       "0d0a0d0a000d0a515549540a" // signature
           + "2111001b" // PROXY over TCP4, 27 bytes

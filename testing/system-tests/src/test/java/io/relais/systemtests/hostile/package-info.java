@@ -1,4 +1,4 @@
-/// What peers may do that no client should, while others go on as if nothing happened.
+/// Tests that misbehaving peers do not affect other clients.
 @NullMarked
 package io.relais.systemtests.hostile;
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `CREATE DATABASE` and `/write`, with their credentials and limits.
+/// Tests `CREATE DATABASE` and `/write`, including their credentials and limits.
 class DatabaseWritesTest {
   private static final String WRITE = "/write?db=home";
 
@@ -241,7 +241,7 @@ class DatabaseWritesTest {
     return caller.send("POST", "/query?db=home&q=" + URLEncoder.encode(query, UTF_8), null);
   }
 
-  /// In chunks, like Telegraf.
+  /// Sends the body with chunked transfer encoding, as Telegraf does.
   private int sendGzip(byte[] body) throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + relais.api().getPort() + WRITE))

@@ -25,10 +25,11 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Follows the page *From InfluxDB* with Debian's InfluxDB.
+/// Follows the instructions on the *From InfluxDB* page of the manual, using Debian's InfluxDB.
 @Tag("servers")
 class FromInfluxDbTest {
-  /// `state` has several types in one database, and `changed` has them in one measurement.
+  /// The `state` field has different types within one database, and the `changed` field has
+  /// different types within one measurement.
   private static final String POINTS =
       """
       °C,domain=sensor,entity_id=hall value=21,friendly_name_str="Hall, \\"north\\" \\\\" 1600000000000000000
@@ -50,7 +51,7 @@ class FromInfluxDbTest {
         var relais = EmbeddedRelais.start("store=disk", "data=" + folder.resolve("relais"));
         Api api = Api.ready(relais)) {
       influx.query("", "CREATE DATABASE homeassistant");
-      // As from a writer that sends each field alone.
+      // Imitate a writer that sends each field on a separate line.
       String meter =
           IntStream.range(0, 2_500)
               .mapToObj(

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The `influx` shell and the Python and Node.js libraries of InfluxDB 1 read the history, and
-/// write to databases.
+/// Tests that the `influx` shell and the Python and Node.js libraries for InfluxDB 1 can read the
+/// history and write to databases.
 @Tag("servers")
 class InfluxClientsTest {
   private static final String POINTS =

@@ -48,7 +48,7 @@ class InfluxOracleTest {
 
   private record Difference(Request request, String description) {}
 
-  /// Sends the same requests to either server.
+  /// Wraps InfluxDB or Relais, so that the same requests can be sent to either.
   private record Endpoint(Api api, String password) implements AutoCloseable {
     Api.Answer query(Request request) {
       String path =
@@ -209,7 +209,7 @@ class InfluxOracleTest {
         api.post("/api/v1/keys", Api.json("{'name': 'grafana', 'role': 'viewer'}"))
             .is(201)
             .text("key");
-    // After a start, the history makes its summaries without the usual pause.
+    // After a restart, the history builds its summaries without the usual delay.
     relais.restart(settings);
     return new Endpoint(Api.at(relais.api(), null), key);
   }
@@ -222,7 +222,7 @@ class InfluxOracleTest {
       batches(measurement)
           .forEach(batch -> endpoint.post("/write?db=relais", "text/plain", batch).is(204));
     }
-    // The shard stays, and SHOW RETENTION POLICIES gives the default duration.
+    // This keeps the existing shard, but makes SHOW RETENTION POLICIES report the default duration.
     influx.query("", "ALTER RETENTION POLICY autogen ON relais SHARD DURATION 1w");
     return endpoint;
   }

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The HTTP side of the InfluxDB API, and Basic authentication.
+/// Tests the HTTP layer of the InfluxDB API, and Basic authentication.
 class InfluxProtocolTest {
   private static final String QUERY = "/query?db=relais&q=SELECT+count(temp)+FROM+plant";
   private static final String EXPORT = "/api/v1/history/export?measurement=plant";
@@ -81,7 +81,7 @@ class InfluxProtocolTest {
         assertThat(challenges(response)).doesNotContain("Basic");
       }
     }
-    // The proxy of Grafana passes this header on.
+    // Grafana's proxy forwards this header.
     anonymous
         .send("GET", QUERY, null, "Authorization", basic(key), "Sec-Fetch-Site", "same-origin")
         .is(200);

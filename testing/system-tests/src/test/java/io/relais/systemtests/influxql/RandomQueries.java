@@ -28,12 +28,12 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/// Generates valid InfluxQL for the [SamplePoints]. Half of the statements are spelled as by
-/// Grafana's query builder, and the others as people type them.
+/// Generates valid InfluxQL queries for the [SamplePoints]. Half of the statements are written in
+/// the style of Grafana's query builder, and the rest as people would type them.
 ///
-/// Owner: the test's thread. Limits: a series of a result has a few thousand rows at most.
+/// Owner: the test thread. Limits: each series in a result has at most a few thousand rows.
 final class RandomQueries {
-  /// @param epoch empty for times in RFC 3339
+  /// @param epoch the `epoch` parameter, or empty to get RFC 3339 times
   record Request(String query, String epoch, boolean isPost) {}
 
   private record Interval(String literal, long nanos) {}
@@ -103,7 +103,8 @@ final class RandomQueries {
     private boolean hasOneGroup;
     private boolean hasOneSeries;
 
-    /// In descending order, InfluxDB's integrals have the wrong sign.
+    /// Whether the statement has an integral. It then gets no `ORDER BY`, because InfluxDB's
+    /// integrals have the wrong sign in descending order.
     private boolean hasIntegral;
 
     String show() {
@@ -150,7 +151,8 @@ final class RandomQueries {
       long start =
           (chance(zone.isEmpty() ? 10 : 70) ? change.timeNanos() : middle)
               - random.nextLong(length);
-      // Without an upper bound, buckets would reach to the present, which the servers do not share.
+      // Without an upper bound, buckets would extend to the current time, which differs between the
+      // two servers.
       boolean isOpen = !hasBuckets && chance(25);
       String where = where(isOpen ? openRange(start, length) : closedRange(start, length));
 
@@ -186,17 +188,18 @@ final class RandomQueries {
           + (zone.isEmpty() ? "" : " tz('" + zone + "')");
     }
 
-    /// A statement with a subquery, whose columns are `x` and `y`. InfluxDB 1.6 loses or repeats
-    /// rows if it merges series of buckets that have two aggregates or a fill, or into two
-    /// aggregates. It also truncates fractions that a subquery computes from integers.
+    /// Returns a statement with a subquery whose columns are `x` and `y`. It avoids two bugs in
+    /// InfluxDB 1.6. When merging bucketed series, InfluxDB loses or repeats rows if the subquery
+    /// has two aggregates or a fill, or if the outer query has two aggregates. It also truncates
+    /// fractions that a subquery computes from integers.
     String nested() {
       long length = measurement.periodNanos() * random.nextInt(10, 60);
       String range = closedRange(change.timeNanos() - random.nextLong(length), length);
       boolean hasBuckets = chance(60);
       boolean isRaw = !hasBuckets && chance(40);
       boolean isAggregated = chance(65);
-      // An aggregate without buckets is empty in InfluxDB if an inner bucket starts before its
-      // range.
+      // In InfluxDB, an outer aggregate without buckets is empty if an inner bucket starts before
+      // the outer time range.
       boolean isRangeInside = !hasBuckets && ((isAggregated && !isRaw) || chance(50));
       String y = isAggregated && !isRaw ? "x" : "y";
       // The outer buckets consist of whole inner ones.
@@ -239,9 +242,9 @@ final class RandomQueries {
               hasBuckets ? fill() : "");
     }
 
-    /// A statement with `distinct`, `top` or `bottom`. Among points with equal times and values,
-    /// InfluxDB chooses any. It applies `LIMIT` to the input of `top`, and ignores a descending
-    /// order within a bucket.
+    /// Returns a statement with `distinct`, `top` or `bottom`. It avoids three quirks of InfluxDB,
+    /// which picks an arbitrary point among those with equal times and values, applies `LIMIT` to
+    /// the input of `top`, and ignores descending order within a bucket.
     String severalRows() {
       long length = measurement.periodNanos() * random.nextInt(10, 60);
       String extremes = pick("top", "bottom");
@@ -349,13 +352,15 @@ final class RandomQueries {
       };
     }
 
-    /// InfluxDB's sort is not stable, so among equal values it selects an arbitrary point.
+    /// Uses a field with distinct values. InfluxDB's sort is not stable, so among equal values it
+    /// selects an arbitrary point.
     private String percentile() {
       return percentile(field(kind -> kind == Kind.DISTINCT_FLOAT));
     }
 
-    /// Below 50, a small group has no value of that rank. InfluxDB mistakes this for the end of its
-    /// input, and drops or misplaces the later groups.
+    /// Uses percentiles below 50 only if there is a single group. A small group has no value of
+    /// such a low rank. InfluxDB mistakes this for the end of its input, and drops or misplaces the
+    /// later groups.
     private String percentile(Field field) {
       String percent =
           hasOneGroup && chance(50) ? pick("5", "25") : pick("50", "75", "95", "99.9", "100");
@@ -372,13 +377,15 @@ final class RandomQueries {
       };
     }
 
-    /// Among equally frequent values, InfluxDB's unstable sort decides.
+    /// Uses a field with distinct values, because InfluxDB's unstable sort decides between equally
+    /// frequent values.
     private String mode() {
       return call("mode", reference(field(kind -> kind == Kind.DISTINCT_FLOAT)));
     }
 
-    /// Points with equal times have no defined order. InfluxDB 1.6 interpolates integers wrongly,
-    /// and mixes up the series unless an integral is the only column of the only series.
+    /// Returns an integral, or another aggregate where InfluxDB is unreliable. Points with equal
+    /// times have no defined order. InfluxDB 1.6 also interpolates integers incorrectly, and mixes
+    /// up series unless the integral is the only column of the only series.
     private String integral() {
       hasIntegral = true;
       return measurement.timing() == Timing.SIMULTANEOUS || !hasOneSeries
@@ -446,7 +453,8 @@ final class RandomQueries {
                 call(pick("tan", "asin", "acos"), first + " / 2000"),
                 call("exp", "atan(" + first + ")"));
         case 0 -> first + pick(" + ", " - ", " * ") + operand.get();
-        case 1 -> first + " / (" + operand.get() + " + 0.123)"; // never zero up to rounding
+        // the divisor is never close to zero
+        case 1 -> first + " / (" + operand.get() + " + 0.123)";
         case 2 -> "(" + first + " - 32) * 5 / 9";
         case 3 -> pick("100 - ", "2 * ", "-", "1 + 0.5 * ") + first;
         default -> first + pick(" / 100", " * 1.8 + 32", " *-1", "+1", " - 273.15", " / 2", " / 0");
@@ -555,7 +563,8 @@ final class RandomQueries {
         case 0 -> "time" + pick(" > ", " >= ") + time(bound(start, length));
         case 1 -> "time" + pick(" < ", " <= ") + time(bound(start, length));
         case 2 -> "time = " + time(pick(points.of(measurement)).timeNanos());
-        // A total has the time of the lower bound, so only the upper bound can depend on the clock.
+        // An aggregate without buckets gets the lower bound as its timestamp, so only the upper
+        // bound may depend on the clock.
         case 3 -> "time <= now()" + pick("", " - 1h", "-7d", " + 5m");
         default -> "";
       };
@@ -576,7 +585,7 @@ final class RandomQueries {
           + time(to);
     }
 
-    /// The time of a point, or a round time, within half of the range's length.
+    /// Returns the time of a point, or a round time, that is within half of `length` from `near`.
     private long bound(long near, long length) {
       if (chance(45)) {
         return points.of(measurement).stream()
@@ -601,7 +610,7 @@ final class RandomQueries {
       if (local.toLocalTime().equals(LocalTime.MIDNIGHT) && chance(70)) {
         return "'" + local.toLocalDate() + "'";
       }
-      // Go does not define which instant a local time means if the clock shows it twice.
+      // Go does not define which instant is meant by a local time that occurs twice.
       boolean isUnique =
           local.withEarlierOffsetAtOverlap().equals(local.withLaterOffsetAtOverlap());
       if (isUnique && nanos % MILLISECOND == 0 && chance(25)) {
@@ -619,8 +628,9 @@ final class RandomQueries {
       };
     }
 
-    /// At a clock change, InfluxDB's buckets overlap or leave their grid if the interval is below
-    /// six hours and does not divide an hour, or if it is above an hour and has an offset.
+    /// Returns a `time(...)` grouping. It avoids the cases in which InfluxDB's buckets overlap or
+    /// are misaligned at a daylight-saving change: intervals below six hours that do not divide an
+    /// hour, and intervals above an hour with an offset.
     private String buckets(long length) {
       boolean changesClock = zone.equals(change.zone());
       Interval interval =
@@ -641,7 +651,8 @@ final class RandomQueries {
           " fill(" + pick("null", "none", "previous", "linear", pick("0", "0", "-1", "2.5")) + ")");
     }
 
-    /// InfluxDB's manual says that OFFSET without LIMIT gives inconsistent results.
+    /// Never generates OFFSET without LIMIT, because InfluxDB's manual says that this gives
+    /// inconsistent results.
     private String limit(boolean hasManyRows) {
       return word(" LIMIT ")
           + pick("1", "3", "10", "50")

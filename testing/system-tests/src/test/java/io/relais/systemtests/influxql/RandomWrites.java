@@ -71,8 +71,8 @@ final class RandomWrites {
     random = new Random(seed);
   }
 
-  /// The lines that InfluxDB parses but drops come alone, because it reports only one kind of
-  /// error.
+  /// Returns the next batch. Lines that InfluxDB parses but drops get a batch of their own, because
+  /// InfluxDB reports only one kind of error per batch.
   Batch next() {
     batches++;
     String precision = pick(List.of("", "n", "u", "ms", "s", "m"));
@@ -102,7 +102,8 @@ final class RandomWrites {
         fields.add(field(field, measurement));
       }
     }
-    // The window moves on slowly, so that most times come several times, and in any order.
+    // The time window advances slowly, so that most timestamps occur several times and in any
+    // order.
     long minutes = START_SECONDS / 60 + batches / 4 + random.nextInt(6);
     long time =
         switch (precision) {

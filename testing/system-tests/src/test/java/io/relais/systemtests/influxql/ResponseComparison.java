@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 final class ResponseComparison {
   private static final double RELATIVE_ERROR_MAX = 1e-8;
 
-  /// For results near zero, like the difference of two equal means.
+  /// The tolerance for results near zero, such as the difference of two equal means.
   private static final double ABSOLUTE_ERROR_MAX = 1e-9;
 
   private static final int EXCERPT_CHARACTERS_MAX = 160;

@@ -10,11 +10,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.StringJoiner;
 
-/// The seeded data set that InfluxDB and Relais both store. Its points lie around daylight-saving
-/// changes. It has no booleans and no repeated timestamp within a series, because Relais differs
-/// there on purpose.
+/// The seeded data set that is stored in both InfluxDB and Relais. Its points are clustered around
+/// daylight-saving changes. It has no booleans and no repeated timestamps within a series, because
+/// Relais intentionally behaves differently in those cases.
 ///
-/// Owner: the test's thread.
+/// Owner: the test thread.
 final class SamplePoints {
   static final long MILLISECOND = 1_000_000;
   static final long SECOND = 1000 * MILLISECOND;
@@ -43,16 +43,16 @@ final class SamplePoints {
   enum Kind {
     /// Floats with so many digits that no two are equal.
     DISTINCT_FLOAT,
-    /// Multiples of 0.5, so that selectors meet ties.
+    /// Multiples of 0.5, so that selectors encounter ties.
     REPEATING_FLOAT,
-    /// Rises, and is sometimes reset.
+    /// An increasing value that is sometimes reset.
     COUNTER,
     INTEGER,
     STRING
   }
 
-  /// @param level numbers other than counters lie within 10 of it
-  /// @param percent of the points that have the field
+  /// @param level the typical value; numbers other than counters are within 10 of it
+  /// @param percent the percentage of points that have the field
   record Field(String name, Kind kind, int level, int percent) {}
 
   enum Timing {
@@ -60,11 +60,12 @@ final class SamplePoints {
     IRREGULAR,
     /// All series report at the same round times.
     SIMULTANEOUS,
-    /// Like [#IRREGULAR], and so frequent that the history makes summaries.
+    /// Like [#IRREGULAR], but so frequent that the history builds summaries.
     DENSE
   }
 
-  /// @param series the values of the tags, where an empty string is a missing tag
+  /// @param series the tag values of each series, where an empty string means that the tag is
+  ///   missing
   record Measurement(
       String name,
       Timing timing,
@@ -76,7 +77,7 @@ final class SamplePoints {
       return timing == Timing.DENSE ? List.of(PARIS_AUTUMN) : CLOCK_CHANGES;
     }
 
-    /// How far the points reach before and after a clock change.
+    /// Returns how far the points extend before and after a clock change.
     long reachNanos() {
       return timing == Timing.DENSE ? 10 * HOUR : 60 * HOUR;
     }
@@ -165,7 +166,7 @@ final class SamplePoints {
       }
       long time = change.timeNanos() + offset;
       if (measurement.timing() != Timing.SIMULTANEOUS) {
-        // Many points lie on the edge of a bucket, or a nanosecond beside it.
+        // Put many points exactly on a bucket boundary, or one nanosecond away from it.
         time +=
             switch (random.nextInt(8)) {
               case 0 -> 0;
@@ -237,7 +238,7 @@ final class SamplePoints {
     return BigDecimal.valueOf(Math.round(value * 1e10), 10).toPlainString();
   }
 
-  /// Oldest first.
+  /// Returns the measurement's points, oldest first.
   List<Point> of(Measurement measurement) {
     return points.get(MEASUREMENTS.indexOf(measurement));
   }

@@ -1,4 +1,5 @@
-/// The InfluxDB query endpoint, compared with the real InfluxDB and used by its real clients.
+/// Tests that compare the InfluxDB-compatible endpoints with a real InfluxDB, and use them with
+/// real InfluxDB clients.
 @NullMarked
 package io.relais.systemtests.influxql;
 

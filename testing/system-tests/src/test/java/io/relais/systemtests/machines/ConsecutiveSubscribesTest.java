@@ -17,7 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// SUBSCRIBE packets that arrive together wait for the store only once, which matters on a slow
-/// disk. That shows in their SUBACKs, which all precede the first retained message.
+/// disk. The test detects this by checking that all their SUBACKs precede the first retained
+/// message.
 class ConsecutiveSubscribesTest {
   private static final int SUBSCRIPTIONS_MAX = 20;
 

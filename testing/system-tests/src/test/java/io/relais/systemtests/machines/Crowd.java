@@ -16,18 +16,18 @@ import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/// Other clients of a node, which fill the budgets that the workload does not use.
+/// Background clients of a node, which fill the memory budgets that the workload does not use.
 ///
-/// Owner: the test's thread. Publishers call [#endSomeSessions].
+/// Owner: the test thread; publisher threads also call [#endSomeSessions].
 final class Crowd {
   private static final int FILTERS_OF_SESSION = 500;
 
-  /// Their memory suffices for the persistent sessions of any workload.
+  /// Ending this many sessions frees enough memory for the persistent sessions of any workload.
   private static final int SESSIONS_FREED = 5;
 
   private static final int WAITING_PAYLOAD_BYTES = 100_000;
   private static final int INCOMPLETE_PAYLOAD_BYTES = 400_000;
-  private static final int INCOMPLETE_PACKET_BYTES = 512 << 10; // of memory
+  private static final int INCOMPLETE_PACKET_BYTES = 512 << 10; // memory held per packet
 
   private final Machine machine;
   private final BiFunction<String, UnaryOperator<Connecting>, MqttSocket> connect;
@@ -38,7 +38,7 @@ final class Crowd {
     this.connect = connect;
   }
 
-  /// Leaves persistent sessions behind until their budget is almost full.
+  /// Creates offline persistent sessions until the session budget is almost full.
   void fillSessions() {
     while (leaveSession("crowd" + sessions.get())) {
       sessions.incrementAndGet();
@@ -68,7 +68,8 @@ final class Crowd {
     return !suback.reasons().contains(ReasonCode.QUOTA_EXCEEDED);
   }
 
-  /// Starts packets that never end. Publishers can still use more than half of that budget.
+  /// Sends packets that are never completed. More than half of the budget for incomplete packets
+  /// remains available to publishers.
   void holdIncompletePackets() {
     String payload = "x".repeat(INCOMPLETE_PAYLOAD_BYTES);
     byte[] packet = Wire.encode(MqttSocket.publishing("incomplete", payload, 1, 1), MQTT_5);
@@ -78,7 +79,7 @@ final class Crowd {
     }
   }
 
-  /// Fills the budget for waiting messages with those of a subscriber that acknowledges nothing.
+  /// Fills the budget for waiting messages by publishing to a subscriber that never acknowledges.
   void fillWaitingMessages() {
     connect
         .apply("stuck", options -> options.property(Property.RECEIVE_MAXIMUM, 1))

@@ -10,7 +10,8 @@ import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A slow scenario of [MachinesTest]. [LargeMessagesTest] covers its refusals on a single node.
+/// A slow scenario for [MachinesTest]. [LargeMessagesTest] covers the same message refusals on a
+/// single node.
 @Tag("release")
 class CrowdedClusterTest {
   @Test

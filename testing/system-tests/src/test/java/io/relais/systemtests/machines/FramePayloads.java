@@ -5,8 +5,9 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// The contents of the binary WebSocket frames from a node. Unlike [WebSocketClient], it does not
-/// read a frame ahead, so a slow subscriber is slow within a large message too.
+/// Streams the payloads of the binary WebSocket frames that a node sends. Unlike [WebSocketClient],
+/// this class does not read a whole frame ahead, so a slow subscriber is also slow within a large
+/// message.
 ///
 /// Owner: one thread.
 final class FramePayloads extends InputStream {

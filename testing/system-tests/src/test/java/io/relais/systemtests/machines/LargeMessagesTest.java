@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Cases that the generator of [MachinesTest] does not produce, on a node with 512 MiB and the
-/// highest payload limit.
+/// Tests cases that the generator in [MachinesTest] does not produce, on a node with 512 MiB of
+/// memory and the highest payload limit.
 @Tag("faults")
 class LargeMessagesTest {
   private static final int MIB = 1 << 20;
@@ -43,7 +43,7 @@ class LargeMessagesTest {
   void start(@TempDir Path folder) throws IOException {
     var workload =
         new Workload(
-            Kind.REPLAYED, // adds a stream of load/#
+            Kind.REPLAYED, // adds a stream for load/#
             new Messages(1, 256 * MIB, 1, 1, false),
             new Subscribers(1, 0, 0, Transport.TCP, MQTT_5, false, false));
     nodes = new Nodes(new Scenario(new Machine(4, 512, false, 1), workload, false), folder);
@@ -154,7 +154,7 @@ class LargeMessagesTest {
     return new Packet.Publish(false, 1, false, topic, 1, Properties.NONE, new byte[bytes]);
   }
 
-  /// The client stops reading within its first large packet.
+  /// Connects a client that stops reading in the middle of its first large packet.
   private MqttSocket connectStalling(String clientId) throws IOException {
     Link link = nodes.linkOfSubscriber(0);
     var stalling =

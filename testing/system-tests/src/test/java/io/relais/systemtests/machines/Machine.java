@@ -23,7 +23,7 @@ record Machine(int cores, int mebibytes, boolean hasSlowDisk, int nodes) {
         pick(random, 1, 1, 1, 1, 3));
   }
 
-  /// Asks the launcher's script for the memory options.
+  /// Returns the JVM options for this machine. The memory options come from the launcher's script.
   List<String> jvmOptions(Path folder) throws IOException {
     Path proc = Files.createDirectories(folder.resolve("proc"));
     Files.writeString(proc.resolve("meminfo"), "MemTotal: " + mebibytes * 1024 + " kB\n");
@@ -42,7 +42,7 @@ record Machine(int cores, int mebibytes, boolean hasSlowDisk, int nodes) {
         .collect(toMap(setting -> setting.group(1), setting -> setting.group(2)));
   }
 
-  /// As in docs/limits.md.
+  /// Returns the heap size, as specified in docs/limits.md.
   long heapBytes() {
     return Math.min(mebibytes / 2, 1024) * (1L << 20);
   }

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A node keeps its promises on any machine. See docs/internals/machine-tests.md.
+/// Checks that a node keeps its guarantees on machines of any size. See
+/// docs/internals/machine-tests.md.
 @Tag("faults")
 class MachinesTest {
   private static final int MEGABYTE = 1_000_000;
@@ -33,7 +34,8 @@ class MachinesTest {
         new Subscribers(1_000, 1_000, 0, Transport.TLS, MQTT_3_1_1, false, false));
   }
 
-  /// The buffers of a loopback socket can take the whole image of the previous test.
+  /// Uses a larger payload, because the image in the previous test fits entirely into the buffers
+  /// of a loopback socket.
   @Test
   void a_payload_that_no_socket_takes_at_once_is_not_copied_for_each_tls_device()
       throws IOException {
@@ -99,7 +101,8 @@ class MachinesTest {
     check(new Scenario(new Machine(4, 512, true, 1), workload, true));
   }
 
-  /// The seeds that always run; or one seed; or seeds from that one on, for some minutes.
+  /// Returns a fixed set of seeds by default. With `relais.seed`, returns only that seed. If
+  /// `relais.minutes` is set too, returns consecutive seeds from there until the time is up.
   static LongStream seeds() {
     Long first = Long.getLong("relais.seed");
     if (first == null) {
@@ -122,7 +125,8 @@ class MachinesTest {
     try {
       check(Scenario.ofSeed(seed));
     } catch (RuntimeException | AssertionError e) {
-      System.out.printf("Seed %d has failed: %s%n", seed, e); // a long run reports only at its end
+      // JUnit reports failures only at the end of a long run
+      System.out.printf("Seed %d has failed: %s%n", seed, e);
       throw new AssertionError(
           "%s%nTo repeat it: ./relais test MachinesTest#a_generated_workload_runs_on_a_generated_machine --seed %d"
               .formatted(e.getMessage(), seed),

@@ -12,8 +12,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 
-/// A TLS client with BoringSSL. Without the optimizing compiler, which tests do not use, the JDK's
-/// TLS would need most of a run's time.
+/// A TLS client based on BoringSSL. Tests run without the optimizing JIT compiler, so the JDK's TLS
+/// would take up most of a run's time.
 ///
 /// Owner: one thread.
 final class NativeTls {

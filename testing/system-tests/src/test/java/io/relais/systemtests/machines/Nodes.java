@@ -35,26 +35,26 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
-/// The processes of a scenario. They have default settings, apart from their addresses and what the
-/// workload needs.
+/// The node processes of a scenario. They use default settings, except for their addresses and the
+/// settings that the workload needs.
 ///
 /// Owner: any thread, after [#start].
 final class Nodes implements AutoCloseable {
-  /// The `relais` command of another build, to compare it with this one.
+  /// The `relais` command of another build to run for comparison, or empty to run this build.
   private static final String LAUNCHER = System.getProperty("relais.machines.launcher", "");
 
   private static final Duration SLOW_SYNC = Duration.ofMillis(30);
 
-  /// @param port of the listener with the subscribers' transport
+  /// @param port the address of the listener that uses the subscribers' transport
   record Node(
       ServerProcess process, InetSocketAddress tcp, InetSocketAddress port, Path unix, Api api) {
     ResidentMemory memory() {
       return new ResidentMemory(process.pid());
     }
 
-    /// Connects a client without a keep-alive, and tries again while the node is unavailable.
+    /// Connects a client without a keep-alive, and retries while the node is unavailable.
     ///
-    /// @param opened gets each socket, so that the test can close it
+    /// @param opened receives each socket, so that the test can close it
     MqttSocket connect(
         String clientId, UnaryOperator<Connecting> options, Consumer<MqttSocket> opened) {
       return ProcessCluster.connect(
@@ -71,7 +71,7 @@ final class Nodes implements AutoCloseable {
           defaults -> options.apply(defaults.keepAlive(0)));
     }
 
-    /// The sum of the series whose names begin like this.
+    /// Returns the sum of all metric series whose names start with the prefix.
     long metric(String prefix) {
       return api.get("/metrics")
           .is(200)
@@ -125,7 +125,7 @@ final class Nodes implements AutoCloseable {
     all.forEach(node -> node.process.awaitReady());
   }
 
-  /// Only if the machine has a slow disk.
+  /// Slows down disk syncs. Does nothing unless the machine has a slow disk.
   void slowDownDisks() {
     disks.forEach(disk -> disk.slowSyncs(SLOW_SYNC));
   }

@@ -28,8 +28,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Clients on different event loops see the order that one loop would give them. Consecutive
-/// connections go to different loops.
+/// Checks that clients on different event loops see the same message order as they would on a
+/// single loop. Consecutive connections are assigned to different loops.
 @Tag("faults")
 class OrderAcrossLoopsTest {
   private static final int LOOPS = 3;
@@ -87,8 +87,8 @@ class OrderAcrossLoopsTest {
     assertLastValuesAreStored(subscribers, TRIES);
   }
 
-  /// A member gains room on its own loop, while the dispatcher is looking for other members'
-  /// entries.
+  /// Covers a race in which a member frees an in-flight slot on its own loop while the dispatcher
+  /// is looking for other members' entries.
   @Test
   void a_member_that_takes_one_message_at_a_time_gets_each_topic_in_order() {
     for (int loop = 0; loop < LOOPS; loop++) {

@@ -3,7 +3,7 @@ package io.relais.systemtests.machines;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/// The payloads of a run. They differ from each other, but are all parts of one array.
+/// The payloads of a run. They all differ, but are overlapping slices of a single array.
 final class Payloads {
   private final byte[] random;
   private final int length;
@@ -22,7 +22,7 @@ final class Payloads {
     return Arrays.copyOfRange(random, message, message + length);
   }
 
-  /// Whether a payload has these bytes at an offset.
+  /// Whether the message's payload contains the given bytes at the given offset.
   boolean matches(int message, int offset, byte[] part, int partLength) {
     int from = message + offset;
     return Arrays.equals(random, from, from + partLength, part, 0, partLength);

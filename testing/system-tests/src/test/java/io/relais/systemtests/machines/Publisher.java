@@ -37,12 +37,13 @@ final class Publisher {
     return next < workload.messages().count();
   }
 
-  /// Returns when the node has acknowledged the burst.
+  /// Publishes one burst, and returns when the node has acknowledged it.
   ///
-  /// @param onPublished gets the number of each message before it is sent
+  /// @param onPublished receives the number of each message before the message is sent
   /// @param onRefused runs if the node has no memory for the burst, which is then sent again
   void publishBurst(IntConsumer onPublished, Runnable onRefused) {
-    // A stream may miss QoS 0 messages, and replays all messages with the subscription's QoS.
+    // Replays need at least QoS 1: a stream may miss QoS 0 messages, and replays all messages with
+    // the subscription's QoS.
     int qos =
         Math.max(workload.messages().qos(), workload.kind() == Workload.Kind.REPLAYED ? 1 : 0);
     boolean retain = workload.kind() == Workload.Kind.RETAINED;
@@ -84,7 +85,8 @@ final class Publisher {
     return !socket.isRefusedWith(ReasonCode.QUOTA_EXCEEDED);
   }
 
-  /// QoS 0 messages have no acknowledgement, but a later QoS 1 message is stored after them.
+  /// Waits until all earlier messages are stored. QoS 0 messages are not acknowledged, so this
+  /// publishes a QoS 1 message, which is stored after them.
   void awaitStored() {
     socket.publishRetained("fence", "", 1);
   }

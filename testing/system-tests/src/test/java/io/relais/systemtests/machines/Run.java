@@ -29,20 +29,22 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 
-/// Runs a scenario, and checks the promises of docs/limits.md. Each client has a virtual thread.
+/// Runs a scenario, and checks the guarantees in docs/limits.md. Each client runs on its own
+/// virtual thread.
 ///
-/// Owner: the test's thread.
+/// Owner: the test thread.
 final class Run implements AutoCloseable {
-  /// A run may take any time, but fails if nothing happens for this long.
+  /// A run has no overall time limit, but fails if it makes no progress for this long.
   static final Duration STALL_MAX = Duration.ofSeconds(40);
 
   private static final Duration POLL = Duration.ofMillis(100);
   private static final int CONNECTING_MAX = 50;
 
-  /// Classes, route caches and the like, which a node keeps after their first use.
+  /// The allowed heap growth for classes, route caches and similar data that a node keeps after
+  /// first use.
   private static final long HEAP_GROWTH_MAX = 24 << 20;
 
-  /// The newest entries of the log of a cluster, see docs/limits.md.
+  /// The additional allowance for the cache of the newest cluster log entries. See docs/limits.md.
   private static final long LOG_CACHE_BYTES = 96 << 20;
 
   private interface Task {
@@ -64,7 +66,8 @@ final class Run implements AutoCloseable {
   private final CountDownLatch stall = new CountDownLatch(1);
   private final AtomicInteger ready = new AtomicInteger();
   private final AtomicInteger published = new AtomicInteger();
-  private final AtomicInteger publishedForReaders = new AtomicInteger(); // with their own topics
+  // used if subscribers have their own topics
+  private final AtomicInteger publishedForReaders = new AtomicInteger();
   private final AtomicInteger refused = new AtomicInteger();
   private final AtomicLong peakMebibytes = new AtomicLong();
   private volatile boolean isOver;
@@ -83,7 +86,7 @@ final class Run implements AutoCloseable {
             .toList();
   }
 
-  /// @return a line about the run
+  /// @return a one-line summary of the run
   String check() throws IOException {
     nodes.start();
     try {
@@ -203,7 +206,8 @@ final class Run implements AutoCloseable {
     }
   }
 
-  /// Only a subscriber that has stalled may lose its connection, and only once.
+  /// Reads packets until the run ends. Only a stalled subscriber may lose its connection, and only
+  /// once.
   private void read(Subscriber subscriber) throws IOException, InterruptedException {
     if (subscriber.isStalled()) {
       stall.await();
@@ -236,7 +240,8 @@ final class Run implements AutoCloseable {
         crowd.fillWaitingMessages();
       }
     }
-    // Fewer than would exhaust the memory for incomplete packets, which is a documented refusal.
+    // Limit concurrent senders so that they cannot exhaust the memory for incomplete packets, which
+    // would cause a documented refusal.
     long perPublisher = 2L * workload.messages().payloadBytes() + (256 << 10);
     int sendersMax = Math.clamp(scenario.machine().heapBytes() / 16 / perPublisher, 1, 4);
     List<Semaphore> sendersOfNodes =
@@ -265,7 +270,8 @@ final class Run implements AutoCloseable {
     awaitProgress("the publishers", () -> finished.get() == workload.messages().publishers());
   }
 
-  /// Whether the subscribers that read lack more than a sixteenth of the budget.
+  /// Whether the subscribers that are reading lag behind by more than a sixteenth of the budget for
+  /// waiting messages.
   private boolean isFarAhead() {
     long lacking;
     if (workload.subscribers().haveOwnTopics()) {
@@ -283,8 +289,8 @@ final class Run implements AutoCloseable {
         && lacking * workload.bytesOfMessage() > scenario.machine().waitingBytesMax() / 16;
   }
 
-  /// The crowd shrinks in small steps, so the node gets each message with the least memory that it
-  /// considers enough.
+  /// Frees some memory after a refusal. The crowd shrinks in small steps, so the node accepts each
+  /// message with the least free memory that it considers sufficient.
   private void onRefused() {
     assertThat(workload.messages().payloadBytes())
         .as("the size of a refused payload")
@@ -348,12 +354,14 @@ final class Run implements AutoCloseable {
     return disconnected.contains(subscriber) && !continuesAfterDisconnect();
   }
 
-  /// A node that drops a QoS 0 message for another node counts it once, not for each subscriber.
+  /// Whether messages may be lost without being counted per subscriber. A node that drops a QoS 0
+  /// message for another node counts it only once.
   private boolean mayLoseUncounted() {
     return scenario.machine().nodes() > 1 && workload.messages().qos() == 0 && !workload.isStored();
   }
 
-  /// Within the limits, all messages must arrive. Beyond them, the missing ones must be counted.
+  /// Whether every message is accounted for. Within the limits, all messages must arrive. Beyond
+  /// the limits, missing messages must be counted as dropped.
   private boolean isEverythingAccountedFor() {
     long missing;
     if (workload.kind() == Kind.SHARED) {
@@ -375,7 +383,8 @@ final class Run implements AutoCloseable {
         && nodes.sum("relais_messages_dropped_total{reason=\"node-behind\"") > 0) {
       return true;
     }
-    // Messages in the socket of a disconnected member of a group are lost without a trace.
+    // Messages that were in the socket of a disconnected group member are lost without being
+    // counted.
     boolean hasLostMember =
         workload.kind() == Kind.SHARED && subscribers.stream().anyMatch(this::isGone);
     boolean crowdMayLose = scenario.isCrowded() && workload.isStored();
@@ -468,7 +477,7 @@ final class Run implements AutoCloseable {
                   try {
                     task.run();
                   } catch (Exception | AssertionError e) {
-                    if (!isOver) { // the end of a run closes the sockets of its threads
+                    if (!isOver) { // errors are expected once the end of the run closes the sockets
                       failures.add(new AssertionError(name + " failed: " + e, e));
                     }
                   }

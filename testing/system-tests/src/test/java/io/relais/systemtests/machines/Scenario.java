@@ -5,7 +5,7 @@ import java.util.random.RandomGenerator;
 
 /// A workload on a machine.
 ///
-/// @param isCrowded whether a [Crowd] fills the other budgets of the first node
+/// @param isCrowded whether a [Crowd] fills the first node's other memory budgets
 record Scenario(Machine machine, Workload workload, boolean isCrowded) {
   private static final long BYTES_MAX = 400 << 20;
 

@@ -26,16 +26,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// A subscriber that checks each payload while it arrives, without keeping it.
+/// A subscriber that checks each payload as it arrives, without storing it.
 ///
 /// Owner: one thread at a time. Any thread may call [#received], [#readBytes] and [#addMessagesTo].
 final class Subscriber {
   private static final int PART_BYTES = 16 * 1024;
 
-  /// A ping during a large message shows whether the node puts PINGRESP into that message.
+  /// How often to ping while reading. A ping during a large message reveals whether the node
+  /// wrongly inserts PINGRESP into that message.
   private static final int PING_INTERVAL_BYTES = 300_000;
 
-  /// A slow subscriber needs about this long for its messages.
+  /// The approximate time that a slow subscriber takes to read all its messages.
   private static final int SLOW_SECONDS = 4;
 
   private final int index;
@@ -72,7 +73,7 @@ final class Subscriber {
     return index >= workload.subscribers().count() - workload.subscribers().slow();
   }
 
-  /// The number of different messages.
+  /// Returns the number of distinct messages received.
   int received() {
     return received.get();
   }
@@ -169,7 +170,7 @@ final class Subscriber {
     slowDown(bytes);
   }
 
-  /// @param bytes 0: for the header of a message
+  /// @param bytes the number of payload bytes read, or 0 for a message header
   private void slowDown(int bytes) {
     if (isSlow()) {
       double total =
@@ -192,7 +193,7 @@ final class Subscriber {
       isNew = !messages.get(message);
       messages.set(message);
     }
-    if (!isNew && qos == 1) { // at least once
+    if (!isNew && qos == 1) { // duplicates are allowed at QoS 1
       return;
     }
     boolean isOrdered =
@@ -222,7 +223,7 @@ final class Subscriber {
     }
   }
 
-  /// Sends the collected acknowledgements before it waits for more input.
+  /// An input stream that flushes the buffered acknowledgements before it waits for more input.
   private final class Input extends BufferedInputStream {
     Input(InputStream socket) {
       super(socket);

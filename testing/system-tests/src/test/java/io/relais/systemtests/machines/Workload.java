@@ -9,7 +9,8 @@ import java.util.random.RandomGenerator;
 record Workload(Kind kind, Messages messages, Subscribers subscribers) {
   static final int DEFAULT_PAYLOAD_LIMIT = 1 << 20;
 
-  /// A byte of the cap stands for the time to deliver a byte. A message costs as much as this many.
+  /// The fixed cost of delivering one message, expressed as the number of payload bytes that take
+  /// equally long. It counts towards `bytesMax` in [#generate].
   private static final int MESSAGE_COST_BYTES = 2_000;
 
   private static final int DISTINCT_BYTES_MAX = 200 << 20; // below limits.queue-bytes
@@ -18,13 +19,13 @@ record Workload(Kind kind, Messages messages, Subscribers subscribers) {
   enum Kind {
     /// The subscribers are connected.
     LIVE,
-    /// They subscribe at once, after the messages were retained.
+    /// The subscribers all subscribe at the same time, after the messages were retained.
     RETAINED,
-    /// They have persistent sessions, and return at once.
+    /// The subscribers have persistent sessions, and all reconnect at the same time.
     QUEUED,
-    /// They are connected, and form one shared group.
+    /// The subscribers are connected and form one shared group.
     SHARED,
-    /// They replay a stream, all at once.
+    /// The subscribers all replay a stream at the same time.
     REPLAYED
   }
 
@@ -36,13 +37,13 @@ record Workload(Kind kind, Messages messages, Subscribers subscribers) {
     UNIX
   }
 
-  /// @param isPaced whether publishers wait for the subscribers that read, so that only stalled
-  ///   subscribers fall behind
+  /// @param isPaced whether publishers wait for the subscribers that are reading, so that only
+  ///   stalled subscribers fall behind
   record Messages(int count, int payloadBytes, int qos, int publishers, boolean isPaced) {}
 
-  /// @param slow how many of them read slowly
-  /// @param stalled how many of them read nothing until the others have finished
-  /// @param haveOwnTopics whether each message is for one subscriber, instead of all
+  /// @param slow the number of subscribers that read slowly
+  /// @param stalled the number of subscribers that read nothing until the others have finished
+  /// @param haveOwnTopics whether each message is for one subscriber instead of all
   record Subscribers(
       int count,
       int slow,
@@ -52,7 +53,8 @@ record Workload(Kind kind, Messages messages, Subscribers subscribers) {
       boolean arePersistent,
       boolean haveOwnTopics) {}
 
-  /// @param bytesMax limits the work of a run
+  /// @param bytesMax the approximate limit on the bytes delivered, which bounds the duration of a
+  ///   run
   static Workload generate(RandomGenerator random, long bytesMax) {
     Kind kind = random.nextInt(4) == 0 ? Kind.LIVE : pick(random, Kind.values());
     int payloadBytes =
@@ -60,7 +62,8 @@ record Workload(Kind kind, Messages messages, Subscribers subscribers) {
             random, 0, 20, 1_000, 1_000, 5_000, 30_000, 60_000, 200_000, 1 << 20, 1 << 20,
             16 << 20);
     if (kind == Kind.RETAINED) {
-      payloadBytes = Math.max(1, payloadBytes); // an empty payload deletes
+      // an empty payload would delete the retained message
+      payloadBytes = Math.max(1, payloadBytes);
     }
     boolean haveOwnTopics = kind != Kind.SHARED && random.nextInt(3) == 0;
     long cost = (long) payloadBytes + MESSAGE_COST_BYTES;
@@ -102,7 +105,8 @@ record Workload(Kind kind, Messages messages, Subscribers subscribers) {
     };
   }
 
-  /// The number of messages for a subscriber. For a shared group, that of all members.
+  /// Returns the number of messages that a subscriber should receive. For a shared group, this is
+  /// the total for all members.
   int messagesFor(int subscriber) {
     return subscribers.haveOwnTopics
         ? Math.ceilDiv(messages.count - subscriber, subscribers.count)
@@ -117,12 +121,12 @@ record Workload(Kind kind, Messages messages, Subscribers subscribers) {
     return subscribers.haveOwnTopics || kind == Kind.SHARED ? 1 : subscribers.count;
   }
 
-  /// The memory for one waiting message, as in docs/limits.md.
+  /// Returns the memory needed for one waiting message, as specified in docs/limits.md.
   long bytesOfMessage() {
     return messages.payloadBytes + 150 + 48L * copies();
   }
 
-  /// Whether the messages wait on the disk, which has room for all of them.
+  /// Whether the messages wait on disk, where there is room for all of them.
   boolean isStored() {
     return switch (kind) {
       case RETAINED, QUEUED, REPLAYED -> true;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The manager with the real Terraform, which creates Debian hosts in network namespaces.
+/// Tests the manager with a real Terraform, which creates Debian hosts in network namespaces.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("release")
 class CloudGroupTest {
@@ -113,7 +113,8 @@ class CloudGroupTest {
     }
   }
 
-  /// Terraform outlives the manager and saves its state, so no machine is created twice.
+  /// Kills the manager during an installation and runs it again. Terraform outlives the manager and
+  /// saves its state, so no machine is created twice.
   private void interruptAndContinue() throws IOException {
     Files.writeString(
         home.resolve("before"),
@@ -128,7 +129,8 @@ class CloudGroupTest {
         Shell.awaitOutput(second, "An earlier Terraform run has not finished");
         Files.createFile(home.resolve("go"));
         second.awaitEnd(Shell.TIMEOUT);
-        // This package gets no further. Only the next machine is worth an installation.
+        // The dummy package fails at this point. To save time, only the replacement machine gets a
+        // real installation.
         assertThat(second.output())
             .contains("lyon-1: wait for the machine", "the package does not run on this host")
             .doesNotContain("Creating", "FAILED terraform");
@@ -150,7 +152,7 @@ class CloudGroupTest {
     Files.move(home.resolve("state"), state, StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /// The new one has the address of the old one, and another host key.
+  /// The new machine has the same address as the old one, but a different host key.
   private void replaceTheMachine() throws IOException {
     Shell.terraform(terraform, "taint 'module.machines.terraform_data.host[\"lyon-1\"]'");
     assertThat(shell.works("apply", "--yes", "--package", Packages.archive()))
@@ -159,7 +161,8 @@ class CloudGroupTest {
         .doesNotContain("FAILED");
   }
 
-  /// A broken version and a power cut. What systemd does then is the same in a cluster.
+  /// Checks recovery from a broken version and from a power cut. One host is enough, because
+  /// systemd behaves the same way in a cluster.
   private void survive(Hosts.Host host) throws IOException {
     assertThat(shell.fails("upgrade", "--package", Packages.brokenArchive()))
         .contains("this version is broken", "are running again");

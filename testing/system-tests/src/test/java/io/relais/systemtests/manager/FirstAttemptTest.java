@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The README's command for the manager, when this machine or the host is not ready for it.
+/// Runs the manager command from the README when this machine or the target host is not ready for
+/// it.
 class FirstAttemptTest {
   @TempDir private Path home;
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The manager with processes on this machine.
+/// Tests the manager with nodes that run as processes on this machine.
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @ExtendWith(UsualPorts.class)
 @Tag("install")

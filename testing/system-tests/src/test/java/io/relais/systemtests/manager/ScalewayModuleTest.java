@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Checks the module without an account and without the provider.
+/// Checks the Scaleway Terraform module without a Scaleway account or the Scaleway provider.
 @Tag("install")
 class ScalewayModuleTest {
   private static final Path MODULE = Path.of("../../dist/deploy/terraform/scaleway");
@@ -82,7 +82,7 @@ class ScalewayModuleTest {
       if (name.matches("for_each|lifecycle")) {
         continue;
       }
-      // The types have a plural for blocks that can be repeated.
+      // The TypeScript types use plural names for blocks that can be repeated.
       List<MatchResult> field =
           all(
               "(?m)^ +("

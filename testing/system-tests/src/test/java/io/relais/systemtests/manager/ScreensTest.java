@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The screens of the manager, in a real terminal.
+/// Tests the manager's interactive screens in a real terminal.
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @ExtendWith(UsualPorts.class)
 @Tag("install")
@@ -35,7 +35,7 @@ class ScreensTest {
     shell = new Shell(home);
   }
 
-  /// Local nodes outlive a test that fails.
+  /// Kills the local node, which would otherwise keep running after a failed test.
   @AfterEach
   void endNodes() throws IOException {
     Path pid = shell.state.resolve("relais.d/instances/relais-1/pid");

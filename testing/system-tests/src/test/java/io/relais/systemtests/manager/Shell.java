@@ -31,11 +31,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Assumptions;
 
-/// Runs `relais manager` for the group `lyon`, as a user without a terminal does.
+/// Runs `relais manager` non-interactively for the group `lyon`.
 final class Shell implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofMinutes(6);
 
-  /// For a group whose nodes share the processors of this machine, and end soon.
+  /// A line for the group file with JVM options that suit short-lived nodes sharing this machine's
+  /// processors.
   static final String QUICK = "jvm-options: " + Packages.QUICK_JVM_OPTIONS + "\n";
 
   final Path state;
@@ -59,7 +60,7 @@ final class Shell implements AutoCloseable {
             Packages.fastPath()));
   }
 
-  /// In a process of its own, which a test can watch and kill.
+  /// Starts the command in a separate process, which the test can watch and kill.
   ServerProcess begin(String command, Object... arguments) {
     String[] all = words(command, arguments).toArray(String[]::new);
     return ServerProcess.start(
@@ -73,7 +74,9 @@ final class Shell implements AutoCloseable {
         .toList();
   }
 
-  /// @return what it has printed
+  /// Runs the command and checks its exit code.
+  ///
+  /// @return the command's output
   String ends(int code, String command, Object... arguments) {
     long startNanos = System.nanoTime();
     try {
@@ -105,7 +108,7 @@ final class Shell implements AutoCloseable {
     assertThat(manager.output()).contains(words);
   }
 
-  /// A field of each instance.
+  /// Returns the value of a field for each instance.
   List<String> column(String field) {
     return Json.MAPPER
         .readTree(works("list", "--json"))
@@ -118,7 +121,7 @@ final class Shell implements AutoCloseable {
     Files.writeString(file, change.apply(Files.readString(file)));
   }
 
-  /// For HTTPS, trusts only the CA of the group's devices.
+  /// Returns an API client. For HTTPS, the client trusts only the group's device CA.
   ApiClient api(String url) throws IOException {
     var tls = new ClientTls(state.resolve("lyon.d/devices-authority.crt"), null, null);
     return new ApiClient(
@@ -149,7 +152,7 @@ final class Shell implements AutoCloseable {
     }
   }
 
-  /// Runs Terraform or OpenTofu in a folder. Skips the test if there is neither.
+  /// Runs Terraform or OpenTofu in a folder. Skips the test if neither is installed.
   static String terraform(Path folder, String arguments) {
     String program =
         Commands.run("sh", "-c", "command -v terraform || command -v tofu || true").strip();

@@ -25,8 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The manager with booted Debian hosts. Each test is one story, because hosts and packages take
-/// long to prepare. The tests of the module `manager` cover the decisions; these cover the hosts.
+/// Tests the manager with booted Debian hosts. Each test is one long scenario, because hosts and
+/// packages take a long time to prepare. The tests in the `manager` module cover the manager's
+/// decisions, while these tests cover its effect on real hosts.
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("install")
 class SshGroupTest {
@@ -206,7 +207,8 @@ class SshGroupTest {
     }
   }
 
-  /// One command does both, which saves a start. A follower and the leader are left to restart.
+  /// Repairs and upgrades with a single command, which saves one node start. The two other nodes, a
+  /// follower and the leader, are then restarted.
   private void repairAndUpgradeUnderLoad(List<Hosts.Host> all, Hosts.Host wiped) {
     all.forEach(host -> host.run("cp -al /opt/relais-manager/* /srv/program"));
     Path next = Packages.archiveWithVersion("9.0.0", "/srv/program");
@@ -218,7 +220,8 @@ class SshGroupTest {
       assertThat(shell.works("upgrade", "--package", next))
           .contains("back up the data", "lyon-2: start", "lyon-1: restart", "lyon-3: restart")
           .doesNotContain("FAILED")
-          .doesNotContainPattern("warning(?!: lyon-2: )"); // its machine is checked as a new one
+          // lyon-2 is checked like a new machine, so it may get warnings
+          .doesNotContainPattern("warning(?!: lyon-2: )");
 
       traffic.hasLostNothing();
     }
@@ -252,7 +255,7 @@ class SshGroupTest {
       assertThat(host.run("apt-mark showhold")).isEmpty();
       assertThat(host.run(LIMITS)).contains("nofile");
 
-      // As a manager before 1.0 has left it.
+      // Simulate the package hold that managers before release 1.0 left behind.
       String held =
           host.run("apt-mark hold docker.io >/dev/null; dpkg-query -W -f '${Version}' docker.io");
       shell.edit(text -> text.replaceFirst("docker-version.*", "docker-version: " + held));

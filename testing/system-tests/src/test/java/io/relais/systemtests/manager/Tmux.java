@@ -18,11 +18,12 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// `relais manager` in a terminal of 80x24, with a tmux server of its own.
+/// Runs `relais manager` in an 80x24 terminal, using a dedicated tmux server.
 final class Tmux implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-  /// Outlives Ctrl-C, and then says how the manager has left the terminal.
+  /// A wrapper script that survives Ctrl-C, and then reports whether the manager restored the
+  /// terminal settings.
   private static final String SCRIPT =
       """
       trap : INT
@@ -34,7 +35,7 @@ final class Tmux implements AutoCloseable {
 
   private final Path socket;
 
-  /// @param variables as `NAME=VALUE`
+  /// @param variables environment variables in the form `NAME=VALUE`
   Tmux(Shell shell, String... variables) throws IOException {
     this(shell, RelaisProcess.command(List.of()), variables);
   }
@@ -63,7 +64,7 @@ final class Tmux implements AutoCloseable {
     Stream.of(keys).forEach(key -> run("send-keys", key));
   }
 
-  /// Waits for a screen that passes, and returns it.
+  /// Waits until the screen passes the check, and returns the screen.
   String until(Consumer<String> check) {
     var screen = new AtomicReference<>("");
     await()
@@ -81,12 +82,12 @@ final class Tmux implements AutoCloseable {
     return until(screen -> assertThat(screen).contains(parts));
   }
 
-  /// The whole screen. Several empty rows count as one.
+  /// Waits until the whole screen equals the text. Consecutive empty rows count as one.
   void showsExactly(String text) {
     until(screen -> assertThat(screen.replaceAll("\n{3,}", "\n\n")).isEqualTo(text));
   }
 
-  /// Waits for an entry, and takes it with the arrow keys and Enter.
+  /// Waits for a menu entry, and selects it with the arrow keys and Enter.
   void choose(String entry) {
     String label = "[> ] " + Pattern.quote(entry) + "(  .*)?";
     List<String> rows =

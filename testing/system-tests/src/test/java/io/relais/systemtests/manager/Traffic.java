@@ -16,10 +16,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/// A publisher with up to 100 QoS 1 messages a second, and a persistent subscriber. Each moves to
-/// the next node when it loses its connection. The property `relais.traffic` sets another rate.
+/// A publisher that sends up to 100 QoS 1 messages per second, and a persistent subscriber. Each
+/// client moves to the next node when it loses its connection. The `relais.traffic` property sets a
+/// different rate.
 ///
-/// Owner: its two threads.
+/// Owner: the two client threads.
 final class Traffic implements AutoCloseable {
   static final String USER = "device";
   static final String PASSWORD = "a password of devices";
@@ -27,7 +28,7 @@ final class Traffic implements AutoCloseable {
   private static final long WINDOW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final List<String> addresses;
-  private final BitSet received = new BitSet(); // under its own lock
+  private final BitSet received = new BitSet(); // guarded by its own monitor
   private final AtomicInteger acknowledged = new AtomicInteger();
   private final AtomicLong longestGapNanos = new AtomicLong();
   private final long begun;
@@ -90,7 +91,8 @@ final class Traffic implements AutoCloseable {
     client.sendPuback(message.packetId());
   }
 
-  /// Waits for all messages that were acknowledged so far, and one more.
+  /// Waits until the subscriber has received all messages that were acknowledged so far, plus one
+  /// more.
   void hasLostNothing() {
     int all = acknowledged.get();
     System.out.printf(

@@ -20,8 +20,8 @@ import java.util.Random;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A client of a history: it keeps the protocol by hand, gives acks or withholds them by chance,
-/// and holds what arrives against its session's model.
+/// A client in a randomly generated test history. It implements the protocol by hand, randomly
+/// sends or withholds acks, and checks incoming messages against the model of its session.
 ///
 /// Owner: the thread that runs the history.
 final class Participant implements AutoCloseable {
@@ -33,7 +33,8 @@ final class Participant implements AutoCloseable {
   private final Random random;
   private final int receiveMaximum;
 
-  /// The present session, which ends with the connection or outlives it; null where none is.
+  /// The model of the current session, which may or may not outlive the connection, or null if
+  /// there is no session.
   private @Nullable SessionModel session;
 
   private boolean lasting;
@@ -42,16 +43,18 @@ final class Participant implements AutoCloseable {
   private int lastPacketId;
   private int lastNumber;
 
-  /// Arrived at QoS 1 or 2 on this connection and not finished: packet id to payload.
+  /// The QoS 1 and 2 messages that arrived on this connection and are not fully acknowledged, as a
+  /// map from packet id to payload.
   private final Map<Integer, String> open = new HashMap<>();
 
-  /// Ids of QoS 2 messages that arrived in this session and were not released.
+  /// The packet ids of QoS 2 messages that arrived in this session and have not been released.
   private final Set<Integer> unreleased = new HashSet<>();
 
-  /// Seen in this session on an earlier connection, so that coming again is no fault at QoS 1.
+  /// The payloads of QoS 1 messages that have already arrived in this session, and may therefore be
+  /// redelivered.
   private final Set<String> unacked = new HashSet<>();
 
-  /// Sent, and cut off before its ack.
+  /// A message that was sent but whose connection was lost before the ack, or null.
   private @Nullable Message unsure;
 
   private int unsureId;
@@ -76,10 +79,11 @@ final class Participant implements AutoCloseable {
     return socket == null ? id + " is not connected" : socket.conversation();
   }
 
-  /// Connects, also while connected: then it takes over from itself.
+  /// Connects. If the client is already connected, the new connection takes over its session.
   ///
-  /// @param persistent the session outlives the connection; in 3.x a clean one does not
-  /// @return a message that it has to send again, if any, by [#resend()]
+  /// @param persistent whether the session should outlive the connection; ignored for a clean
+  ///   session in MQTT 3.x
+  /// @return the message that must be sent again with [#resend()], or null
   @Nullable Message connect(boolean clean, boolean persistent) {
     boolean lasting = persistent && (version.isV5() || !clean);
     boolean present = !clean && session != null && this.lasting;
@@ -123,13 +127,13 @@ final class Participant implements AutoCloseable {
       }
       return clean ? options : options.resuming();
     }
-    // In 3.x one flag says both.
+    // In MQTT 3.x, a single flag controls both clean start and persistence.
     return lasting ? options.resuming() : options;
   }
 
   /// Ends the connection.
   ///
-  /// @param orderly with DISCONNECT
+  /// @param orderly whether to send DISCONNECT
   void end(boolean orderly) {
     MqttSocket ending = required();
     socket = null;
@@ -146,7 +150,7 @@ final class Participant implements AutoCloseable {
     }
   }
 
-  /// @param adrift messages that the broker may still be handing over
+  /// @param adrift the messages that the broker may still be routing
   void subscribe(String filter, int qos, List<Message> adrift) {
     model().subscribing(filter, qos, adrift);
     int packetId = nextPacketId();
@@ -164,12 +168,12 @@ final class Participant implements AutoCloseable {
     model().unsubscribed(filter);
   }
 
-  /// The next message of this publisher, which nobody has seen yet.
+  /// Creates this publisher's next message, without sending it.
   Message next(String topic, int qos) {
     return new Message(id, ++lastNumber, topic, qos);
   }
 
-  /// Publishes with all acks.
+  /// Publishes a message and completes its acknowledgement flow.
   void publish(Message message) {
     int packetId = message.qos() > 0 ? nextPacketId() : 0;
     send(message, packetId, false);
@@ -180,7 +184,7 @@ final class Participant implements AutoCloseable {
     }
   }
 
-  /// Publishes at QoS 1 or 2 and loses the connection before an ack could be seen.
+  /// Publishes at QoS 1 or 2, and drops the connection before the ack can be read.
   void publishAndLose(Message message) {
     unsureId = nextPacketId();
     unsure = message;
@@ -217,13 +221,13 @@ final class Participant implements AutoCloseable {
     }
   }
 
-  /// Takes in all that has arrived by now.
+  /// Processes all packets that have arrived so far.
   void pump() {
     required().sendPing();
     until(Packet.Pingresp.class);
   }
 
-  /// From now on all acks are given; those that were withheld are forgotten with the connection.
+  /// Stops withholding acks. Acks that were already withheld are never sent on this connection.
   void ackAll() {
     ackingAll = true;
   }

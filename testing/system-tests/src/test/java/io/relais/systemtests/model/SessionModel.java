@@ -8,17 +8,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// One session as its client may believe in it: its subscriptions, and for every message that was
-/// published while one of them stood, whether it must arrive and how often it has.
+/// A model of what a client may expect from one session. It tracks the subscriptions and, for every
+/// message published while a matching subscription existed, whether the message must arrive and how
+/// often it has arrived.
 ///
-/// The rules: at QoS 1 at least once, at QoS 2 exactly once, at QoS 0 at most once; first arrivals
-/// of one publisher's messages on one topic at one QoS in the order of their publishing; nothing
-/// that no subscription of this very session asked for. What was on its way when a subscription
-/// ended, or at QoS 0 when the connection did, may arrive or not.
+/// Messages must arrive at least once at QoS 1, exactly once at QoS 2, and at most once at QoS 0.
+/// Messages with the same publisher, topic and QoS must first arrive in the order in which they
+/// were published. No message may arrive unless it matches a subscription of this very session. A
+/// message may or may not arrive if it was in flight when its subscription ended or, at QoS 0, when
+/// the connection ended.
 ///
 /// Owner: the thread that runs the history.
 final class SessionModel {
-  /// @param number grows with each message of this publisher
+  /// @param number a sequence number that increases with each message from this publisher
   record Message(String publisher, int number, String topic, int qos) {
     String payload() {
       return publisher + " " + number;
@@ -30,7 +32,8 @@ final class SessionModel {
     private final Set<Integer> levels = new HashSet<>();
     private boolean must;
 
-    /// A subscription has stood all the time since it was first published.
+    /// Whether a matching subscription has existed continuously since the message was first
+    /// published.
     private boolean steady = true;
 
     private boolean mayRepeat;
@@ -42,7 +45,7 @@ final class SessionModel {
       this.must = must;
     }
 
-    /// It survives the end of a connection.
+    /// Whether the message survives the end of a connection, which is not the case at QoS 0.
     boolean isKept() {
       return !levels.contains(0);
     }
@@ -52,14 +55,15 @@ final class SessionModel {
   private final Map<String, Expected> expected = new LinkedHashMap<>();
   private final Map<String, Integer> lastNumbers = new HashMap<>();
 
-  /// A SUBSCRIBE is about to be sent.
+  /// Records that a SUBSCRIBE is about to be sent.
   ///
-  /// @param adrift sent by others of late: the broker may only now come upon them
+  /// @param adrift recently published messages, which the broker may process only after the
+  ///   SUBSCRIBE
   void subscribing(String filter, int qos, List<Message> adrift) {
     subscriptions.put(filter, qos);
     for (Expected expectation : expected.values()) {
       if (matches(filter, expectation.message.topic)) {
-        // The new QoS may hold for what was on its way.
+        // The new QoS may also apply to messages that are already in flight.
         expectation.levels.add(Math.min(qos, expectation.message.qos));
       }
     }
@@ -84,10 +88,10 @@ final class SessionModel {
     }
   }
 
-  /// A message is about to be published.
+  /// Records that a message is about to be published.
   ///
-  /// @param sure the publisher will wait for what its QoS gives it
-  /// @param connected this session's client is
+  /// @param sure whether the publisher will wait until the broker has confirmed the message
+  /// @param connected whether this session's client is connected
   void published(Message message, boolean sure, boolean connected) {
     subscriptions.forEach(
         (filter, granted) -> {
@@ -99,15 +103,16 @@ final class SessionModel {
         });
   }
 
-  /// A message whose first sending was not acknowledged is about to be sent again. Who subscribed
-  /// in between may get it; who was there both times must.
+  /// Records that an unacknowledged message is about to be resent. A session that subscribed
+  /// between the two attempts may receive the message, and a session that was subscribed for both
+  /// must receive it.
   void publishedAgain(Message message, boolean connected) {
     Expected before = expected.get(message.payload());
     if (before == null) {
       published(message, false, connected);
       return;
     }
-    // At QoS 1 the broker cannot know that both were one.
+    // At QoS 1, the broker cannot recognize the second copy as a duplicate.
     before.mayRepeat = message.qos == 1;
     subscriptions.forEach(
         (filter, granted) -> {
@@ -118,17 +123,18 @@ final class SessionModel {
         });
   }
 
-  /// The connection ended while the session lives on.
+  /// Records that the connection has ended while the session persists.
   void disconnected() {
     for (Expected expectation : expected.values()) {
       expectation.must &= expectation.isKept();
     }
   }
 
-  /// A message came, not counting what the receiver of QoS 2 knows to be a repetition.
+  /// Records and checks a received message. Not called for QoS 2 retransmissions that the client
+  /// recognizes by their packet id.
   ///
-  /// @param dup says so of itself, or came again on a later connection
-  /// @return what is wrong with that, or empty
+  /// @param dup whether the message has the DUP flag and was received earlier in this session
+  /// @return a description of the violation, or an empty string
   String arrived(String payload, String topic, int qos, boolean dup) {
     Expected expectation = expected.get(payload);
     if (expectation == null) {
@@ -151,7 +157,7 @@ final class SessionModel {
         : "number %d of the same publisher, topic and QoS came before it".formatted(last);
   }
 
-  /// What must have arrived and has not.
+  /// Returns the messages that should have arrived but have not.
   List<String> missing() {
     List<String> missing = new ArrayList<>();
     for (Expected expectation : expected.values()) {
@@ -165,7 +171,7 @@ final class SessionModel {
     return missing;
   }
 
-  /// Filters of this model are a topic or end in `/#`; they do not overlap.
+  /// In this model, a filter is either a plain topic or ends in `/#`, and filters do not overlap.
   private static boolean matches(String filter, String topic) {
     return filter.endsWith("/#")
         ? topic.startsWith(filter.substring(0, filter.length() - 1))

@@ -12,10 +12,11 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Random histories of a few clients on the broker, each session held against [SessionModel].
+/// Runs random sequences of actions (histories) by a few clients against the broker, and checks
+/// each session against [SessionModel].
 ///
-/// `-Drelais.seed=N` begins with the history that a failure names; `-Drelais.histories=N` runs that
-/// many.
+/// `-Drelais.seed=N` starts with the history whose seed a failure reported, and
+/// `-Drelais.histories=N` sets the number of histories.
 @Tag("faults")
 class SessionModelTest {
   private static final int HISTORIES = Integer.getInteger("relais.histories", 300);
@@ -35,15 +36,16 @@ class SessionModelTest {
     }
   }
 
-  /// One history; its seed decides all of it but the timing.
+  /// One history. Its seed determines everything except the timing.
   private static final class History {
     private final long seed;
     private final Random random;
     private final String root;
     private final List<Participant> participants = new ArrayList<>();
 
-    /// The last messages. The broker may come upon one that was cut off, or hand one over from loop
-    /// to loop, after somebody else's later SUBSCRIBE: the standard orders nothing between clients.
+    /// The most recent messages. The broker may process a message from a broken connection, or pass
+    /// a message between loops, after another client's later SUBSCRIBE, because the standard
+    /// defines no order between clients.
     private final List<Message> adrift = new ArrayList<>();
 
     private final List<String> steps = new ArrayList<>();
@@ -154,8 +156,8 @@ class SessionModelTest {
       }
     }
 
-    /// Everybody comes back, acks everything and gets what is missing; then a last message of each
-    /// shows that nothing else was on its way.
+    /// Reconnects all clients, which acknowledge everything and receive their missing messages. A
+    /// final message from each client then proves that nothing else was in flight.
     private void finish() {
       for (int i = 0; i < participants.size(); i++) {
         Participant participant = participants.get(i);

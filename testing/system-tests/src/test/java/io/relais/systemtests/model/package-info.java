@@ -1,4 +1,5 @@
-/// Sessions over random histories, compared with a model of what must and what may arrive.
+/// Runs random sequences of client actions, and compares each session with a model of which
+/// messages must and may arrive.
 @NullMarked
 package io.relais.systemtests.model;
 

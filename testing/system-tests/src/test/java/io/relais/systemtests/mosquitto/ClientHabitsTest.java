@@ -28,12 +28,13 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// What devices and tools do, and mosquitto lets them do.
+/// Tests behaviour of real devices and tools that mosquitto tolerates.
 class ClientHabitsTest {
   private static final String REFUSE = "mqtt.control-characters=refuse";
   private static final Properties BROKEN = Properties.builder().addUser("line", "a\nb").build();
 
-  /// A subscriber of `flood`, for which 8 MB wait. Nobody reads its socket.
+  /// Returns the socket of a subscriber to `flood` that has 8 MB of pending messages and has not
+  /// read any of them.
   private static Socket flooded(EmbeddedRelais relais, int keepAlive) throws IOException {
     Socket slow = relais.closing(new Socket());
     slow.setReceiveBufferSize(8 << 10);

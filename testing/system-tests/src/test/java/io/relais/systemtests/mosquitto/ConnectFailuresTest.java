@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Each way to fail before CONNACK has its own cause and cure, in the log and on the device's page.
+/// Checks that each kind of failure before CONNACK is reported with its own cause and fix, both in
+/// the log and on the device's page.
 @Tag("servers")
 class ConnectFailuresTest {
   private static final String UNNAMED = "(no%20client%20ID)";

@@ -33,8 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The real mosquitto, and Relais after `config import`, get the same files and the same [Probes].
-/// The top of `configurations.txt` explains the cases.
+/// Runs the same [Probes] against a real mosquitto and against Relais, which imports the same
+/// configuration files with `config import`. The header of `configurations.txt` explains the test
+/// cases.
 @Tag("servers")
 @ExtendWith(UsualPorts.class)
 class DifferentialTest {
@@ -62,7 +63,8 @@ class DifferentialTest {
       return parts.getOrDefault(part, "").lines().filter(line -> !line.isBlank()).toList();
     }
 
-    /// Those of the first line: `name | A tcp, B tls`.
+    /// Returns the listeners named in the case's first line, which has the form `name | A tcp, B
+    /// tls`.
     List<String> doors() {
       return List.of(name.substring(name.indexOf("| ") + 2).split(", "));
     }

@@ -7,8 +7,9 @@ import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Certificates as OpenSSL makes them. `root` has issued `middle` and the clients, and `middle` the
-/// servers. `stranger` is of another authority, and `root.crl` lists `revoked`.
+/// Test certificates generated with OpenSSL. The `root` CA issues the intermediate CA `middle` and
+/// the client certificates, and `middle` issues the server certificates. `stranger` comes from
+/// another CA, and `root.crl` revokes `revoked`.
 record OpenSslFiles(Path folder) {
   private static final String SCRIPT =
       """
@@ -55,9 +56,10 @@ record OpenSslFiles(Path folder) {
     return Commands.run("sh", "-ec", "cd \"$0\"\n" + script, folder.toString());
   }
 
-  /// Trusts `root` alone, so a server must send its intermediate certificate.
+  /// Returns a client TLS context that trusts only `root`, so a server must send its intermediate
+  /// certificate.
   ///
-  /// @param name of the client's certificate; null: it has none
+  /// @param name the name of the client certificate, or null for none
   SSLContext client(@Nullable String name) throws IOException {
     return new ClientTls(
             folder.resolve("root.crt"),

@@ -19,8 +19,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
-/// Tries a broker as many kinds of clients, and lists all that it allowed. The broker must have one
-/// thread for clients: then the answer to a ping comes after all that was published before.
+/// Probes a broker with many kinds of clients, and lists everything that the broker allowed. The
+/// broker must serve all clients on one thread, so that a ping response arrives after all messages
+/// that were published before the ping.
 final class Probes implements AutoCloseable {
   private static final String VERSION = "$SYS/broker/version";
   private static final List<String> TOPICS =
@@ -58,6 +59,8 @@ final class Probes implements AutoCloseable {
     Link open() throws IOException;
   }
 
+  /// Tries to connect to a listener in various ways.
+  ///
   /// @param kind `tcp`, `tls`, `ws`, `wss` or `unix`
   void knock(String listener, String kind, int port, Path socket) {
     var at = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
@@ -110,7 +113,7 @@ final class Probes implements AutoCloseable {
     try {
       client = new MqttSocket(id, way.open(), MQTT_5).timeout(Duration.ofSeconds(30));
     } catch (IOException refused) {
-      return; // the list will lack this client
+      return; // refused, so this client is not listed as allowed
     }
     try {
       client.connect(id, options);
@@ -121,7 +124,8 @@ final class Probes implements AutoCloseable {
     }
   }
 
-  /// Lets all clients that got in publish and subscribe.
+  /// Makes all connected clients publish and subscribe, and returns everything that the broker
+  /// allowed.
   Set<String> allowed() {
     exchange("a wide filter", WIDE);
     exchange("its name", TOPICS);

@@ -43,7 +43,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Runs the configurations of docs/proxies.md, with other addresses and files.
+/// Runs the example configurations in docs/proxies.md, with their addresses and file paths replaced
+/// by local ones.
 @Tag("servers")
 class ProxiesTest {
   @TempDir static Path folder;

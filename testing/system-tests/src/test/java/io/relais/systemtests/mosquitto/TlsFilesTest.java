@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A listener takes the files, names and cipher suites that OpenSSL takes.
+/// Checks that a listener accepts the same file formats, host names and cipher suites as OpenSSL.
 @Tag("servers")
 class TlsFilesTest {
   @TempDir static Path folder;
@@ -60,7 +60,7 @@ class TlsFilesTest {
         """);
   }
 
-  /// @param keys like `certificate=a.crt key=a.key`
+  /// @param keys the TLS file settings, separated by spaces, such as `certificate=a.crt key=a.key`
   private static String[] listener(String keys, String... more) {
     List<String> settings =
         new ArrayList<>(List.of("listeners.1.bind=127.0.0.1:0", "listeners.1.transport=tls"));

@@ -1,4 +1,5 @@
-/// What people bring from mosquitto: its files, their certificates and their clients.
+/// Tests with the files, certificates and clients that users bring when they migrate from
+/// mosquitto.
 @NullMarked
 package io.relais.systemtests.mosquitto;
 

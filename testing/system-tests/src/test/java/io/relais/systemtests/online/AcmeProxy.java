@@ -24,7 +24,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import tools.jackson.databind.JsonNode;
 
-/// Stands before [Pebble], and adds what Debian's version lacks: failures, and renewal information.
+/// A proxy in front of [Pebble] that adds what Debian's version lacks: simulated failures and ACME
+/// renewal information.
 final class AcmeProxy implements AutoCloseable {
   private static final Map<String, String> JSON_TYPE = Map.of("Content-Type", "application/json");
 
@@ -83,7 +84,8 @@ final class AcmeProxy implements AutoCloseable {
         Base64.getUrlDecoder().decode(Json.MAPPER.readTree(signed).get("payload").asString()));
   }
 
-  /// Pebble makes its URLs from the header `Host`, which the JDK's client does not let us set.
+  /// Forwards the request over a raw socket. Pebble builds its URLs from the `Host` header, which
+  /// the JDK's HTTP client does not let us set.
   private Response forward(String method, String path, String body) throws IOException {
     try (Socket socket =
         tls.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), target)) {

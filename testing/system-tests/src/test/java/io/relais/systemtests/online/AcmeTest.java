@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Certificates from a real ACME server.
+/// Tests obtaining certificates from a real ACME server.
 @Tag("servers")
 class AcmeTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -50,7 +50,8 @@ class AcmeTest {
     return all.toArray(String[]::new);
   }
 
-  /// What a client sees that checks the authority, the dates and the name.
+  /// Returns the certificate that the server presents, after verifying its CA, validity period and
+  /// host name as a client would.
   private static X509Certificate shown(Pebble pebble, InetSocketAddress at, String name)
       throws IOException {
     var sockets = new ClientTls(pebble.root(), null, null).context().getSocketFactory();
@@ -104,8 +105,8 @@ class AcmeTest {
       assertThat(Files.getPosixFilePermissions(folder.resolve("data/acme.pem")))
           .isEqualTo(PosixFilePermissions.fromString("rw-------"));
 
-      relais.restart("store=memory"); // it leaves the directory
-      Files.delete(folder.resolve("data/acme.pem")); // as after a restore
+      relais.restart("store=memory"); // releases the data directory
+      Files.delete(folder.resolve("data/acme.pem")); // simulates a restore from a backup
       relais.restart(settings(pebble, "admin.tls.acme=true", "admin.hsts=2d"));
       assertThat(dashboard(pebble, relais))
           .containsIgnoringCase("Strict-Transport-Security: max-age=172800");
@@ -123,7 +124,7 @@ class AcmeTest {
   @Test
   void an_order_is_resumed_and_renewed_when_the_authority_or_an_operator_says_so()
       throws IOException {
-    // Its life is shorter than `alarms.certificate`.
+    // The certificate's lifetime is shorter than `alarms.certificate`.
     try (var pebble = new Pebble(folder, Duration.ofDays(6), false);
         var proxy = pebble.proxy()) {
       String[] settings = settings(pebble, "acme.directory=" + proxy.url() + "/dir");
@@ -152,7 +153,7 @@ class AcmeTest {
 
   @Test
   void a_cluster_orders_once_and_any_node_answers_the_challenge() throws IOException {
-    // The authority reaches only n1, which has a domain of its own.
+    // The CA can reach only n1, which has its own domain.
     try (var pebble = new Pebble(folder, USUAL_LIFE, false);
         var cluster =
             new LoopbackCluster(

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An alarm reaches ntfy and Mailpit, which have certificates of a private authority.
+/// Checks that an alarm reaches ntfy and Mailpit, whose certificates are issued by a private CA.
 @Tag("servers")
 class ChannelServersTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Single sign-on with a stand-in, which sends what a sound provider would not. `SingleSignOnTest`
-/// has a real one.
+/// Tests single sign-on with a fake provider, which can send responses that a correct provider
+/// would not. `SingleSignOnTest` uses a real provider.
 class IdTokenTest {
   private final Map<String, Object> answers = new ConcurrentHashMap<>();
   private final ECKey key = new ECKeyGenerator(Curve.P_256).generate();
@@ -88,7 +88,8 @@ class IdTokenTest {
     return token.serialize();
   }
 
-  /// @param changes to the claims of an administrator
+  /// @param changes JSON that overrides the default claims, which describe an administrator; a null
+  ///   value removes a claim
   private Api.Answer signIn(String changes) throws ParseException, JOSEException {
     Api api = api(null);
     Api.Answer start = api.send("POST", "/api/v1/session/sso/start", null).is(200);

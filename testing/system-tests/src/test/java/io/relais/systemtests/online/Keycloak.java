@@ -16,7 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Keycloak. Its public address is a port where nothing listens, so only the inner one works.
+/// A Keycloak server process. Nothing listens on its public address, so only the internal address
+/// works.
 final class Keycloak implements AutoCloseable {
   private static final String VERSION = "26.7.3";
 
@@ -76,7 +77,7 @@ final class Keycloak implements AutoCloseable {
         .POST(HttpRequest.BodyPublishers.ofString(fields));
   }
 
-  /// @param path below `/admin/realms`
+  /// @param path the path relative to `/admin/realms`
   void administer(String method, String path, String body)
       throws IOException, InterruptedException {
     String token =
@@ -96,9 +97,9 @@ final class Keycloak implements AutoCloseable {
     assertThat(answer.statusCode()).as(answer.body()).isBetween(200, 204);
   }
 
-  /// Fills in its form, as a browser would.
+  /// Fills in Keycloak's login form, as a browser would.
   ///
-  /// @return the code
+  /// @return the authorization code
   String logIn(String url, String user) throws IOException, InterruptedException {
     var page = send(to(url));
     assertThat(page.statusCode()).as("%s", page.headers()).isEqualTo(200);

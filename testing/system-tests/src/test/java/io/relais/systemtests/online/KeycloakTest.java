@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/// The example of docs/single-sign-on.md, with the defaults of Keycloak.
+/// Runs the example in docs/single-sign-on.md against Keycloak with its default settings.
 @Tag("release")
 class KeycloakTest {
   private static final String USER =

@@ -18,8 +18,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// The ACME server that Let's Encrypt makes for tests, with a name server for which every name is
-/// 127.0.0.1. It refuses some good nonces, as real ones do.
+/// Runs Pebble, the test ACME server from Let's Encrypt, and a DNS server that resolves every name
+/// to 127.0.0.1. Like real ACME servers, Pebble rejects some valid nonces.
 final class Pebble implements AutoCloseable {
   static final String EAB_KEY = "zWNDZM6eQGHWpSRTPal5eIUYFTu7EajVIoguysqZ9wG44nMEtx3MUAsUDkMTQ12W";
 
@@ -32,7 +32,7 @@ final class Pebble implements AutoCloseable {
   private final ServerProcess names;
   private final ServerProcess server;
 
-  /// @param life of the certificates that it issues
+  /// @param life the lifetime of the certificates that Pebble issues
   Pebble(Path home, Duration life, boolean needsExternalAccount) throws IOException {
     this.home = home;
     own = Certificates.make(home);
@@ -90,7 +90,7 @@ final class Pebble implements AutoCloseable {
     }
   }
 
-  /// For a node that the authority reaches.
+  /// Returns the settings for a node that the CA can reach.
   List<String> settings() {
     return List.of(
         "acme.directory=https://127.0.0.1:" + port + "/dir",
@@ -98,7 +98,7 @@ final class Pebble implements AutoCloseable {
         "acme.bind=127.0.0.1:" + challengePort);
   }
 
-  /// Of the certificates that it issues.
+  /// Returns the root certificate of the certificates that Pebble issues.
   Path root() {
     return root;
   }
@@ -111,7 +111,8 @@ final class Pebble implements AutoCloseable {
     return server.output().lines().filter(line -> line.contains("Issued certificate")).count();
   }
 
-  /// Sets records in its name server, and notes its calls in a file.
+  /// Creates a hook script that sets records in the DNS server and logs each call to the file
+  /// `calls`.
   Path dnsHook(Path calls) throws IOException {
     return script(
         """

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `relais store reset-password`, as its own process.
+/// Tests `relais store reset-password`, run as a separate process.
 @Tag("tools")
 class ResetPasswordTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -76,7 +76,7 @@ class ResetPasswordTest {
               "/api/v1/accounts",
               Api.json("{'username': 'ann', 'role': 'viewer', 'password': 'forgotten'}"))
           .is(201);
-      relais.restart("store=memory"); // it leaves the directory
+      relais.restart("store=memory"); // releases the data directory
 
       Tool.Outcome outcome = run(folder, "--account", "ann");
       relais.restart(settings);

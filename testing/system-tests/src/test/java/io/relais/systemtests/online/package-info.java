@@ -1,4 +1,4 @@
-/// What a node needs on the internet: certificates, single sign-on, and a way back in.
+/// Tests of what a node needs on the internet: certificates, single sign-on and password recovery.
 @NullMarked
 package io.relais.systemtests.online;
 

@@ -29,14 +29,14 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Runs the archives on this machine. The packages have only a part of the JDK and of the native
-/// libraries, so these tests look for what is missing.
+/// Runs the archives on this machine. The packages contain only part of the JDK and only some of
+/// the native libraries, so these tests check that nothing required is missing.
 @ExtendWith(UsualPorts.class)
 @Tag("install")
 class ArchiveTest {
   private static final String PASSWORD = "secret-of-the-test";
 
-  /// These processes end before optimized code would pay off.
+  /// Disables the optimizing JIT compiler, because these processes exit before it would pay off.
   private static final String QUICK = "-XX:TieredStopAtLevel=1";
 
   @TempDir static Path folder = Path.of("");
@@ -47,7 +47,8 @@ class ArchiveTest {
     unpack(Packages.small(), "small");
   }
 
-  /// The command becomes a link with this name, to a folder that has a space in its name.
+  /// Unpacks the archive into a folder with a space in its name, and creates a symbolic link called
+  /// `name` to the `relais` command.
   private static void unpack(Path archive, String name) {
     sh(
         "mkdir '%1$s home'; tar xf '%2$s' -C '%1$s home'; ln -s '%1$s home/relais/bin/relais' %1$s"

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Runs the packages for arm64 under qemu, as the processor of a Raspberry Pi 4. They get only the
-/// system libraries of their image.
+/// Runs the arm64 packages under qemu, which emulates the processor of a Raspberry Pi 4. Only the
+/// system libraries in the container image are available to them.
 @Tag("release")
 class Arm64Test {
   private static final String PASSWORD = "secret-of-the-test";
@@ -72,7 +72,8 @@ class Arm64Test {
         telemetry: { rules: { plant: { filter: plant } } }
         """
             .formatted(port, api, PASSWORD));
-    // The kernel does not know that it must give these programs to qemu.
+    // The kernel is not configured to run arm64 programs through qemu, so the launcher must call
+    // qemu itself.
     sh("cp -al root/relais .; sed -i 's|^exec |&%s |' relais/bin/relais".formatted(qemu()));
     String start = "exec " + qemu() + " root/bin/sh relais/bin/relais start -c relais.yaml";
 

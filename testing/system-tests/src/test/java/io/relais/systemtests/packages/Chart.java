@@ -22,13 +22,13 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /// Renders and lints the chart with the real Helm.
 ///
-/// Helm runs in a JVM of its own. It is a Go library, and would otherwise take over the signal
-/// handlers of all later tests. That JVM serves all calls of [#render], because starting it costs
+/// Helm runs in a separate JVM, because it is a Go library and would otherwise take over the signal
+/// handlers for all later tests. That JVM serves all calls of [#render], because starting it costs
 /// far more than rendering.
 ///
-/// Owner: the thread of the test.
+/// Owner: the test thread.
 ///
-/// Limits: five minutes for each call.
+/// Limits: five minutes per call.
 final class Chart implements AutoCloseable {
   private static final Path SOURCE = Path.of("../../dist/deploy/helm/relais");
   private static final String SUCCEEDED = "\0succeeded";
@@ -38,7 +38,7 @@ final class Chart implements AutoCloseable {
   private final Path folder;
   private final Process helm;
 
-  /// @param folder for the files of Helm. It must exist until [#close()] has returned
+  /// @param folder the folder for Helm's files, which must exist until [#close()] has returned
   Chart(Path folder) throws IOException {
     this.folder = folder;
     Path options =
@@ -63,9 +63,10 @@ final class Chart implements AutoCloseable {
 
   /// Returns the manifests of the release `relais` in the namespace `relais`.
   ///
-  /// @param secrets those that exist already
+  /// @param secrets the Kubernetes Secrets that already exist
   String render(String values, JsonNode... secrets) throws IOException {
-    // This binding cannot pass values to the linter, so they become the defaults of a copy.
+    // The Java binding for Helm cannot pass values to the linter, so write them as the defaults of
+    // a copy of the chart.
     Path copy = Files.createTempDirectory(folder, "chart").resolve("relais");
     Commands.run("cp", "-rT", SOURCE.toString(), copy.toString());
     var yaml = new YAMLMapper();
@@ -88,7 +89,7 @@ final class Chart implements AutoCloseable {
     return Files.readString(manifestsOf(copy));
   }
 
-  /// For Helm, null deletes a value.
+  /// Removes all null values, because in Helm a null deletes the value.
   private static JsonNode withoutNulls(JsonNode values) {
     if (values instanceof ObjectNode section) {
       section.removeNulls().forEach(Chart::withoutNulls);
@@ -96,7 +97,8 @@ final class Chart implements AutoCloseable {
     return values;
   }
 
-  /// Answers the chart's `lookup`, which would otherwise ask the Kubernetes of the developer.
+  /// Starts a fake Kubernetes API for the chart's `lookup` calls, which would otherwise query the
+  /// developer's cluster.
   private static FakeHttpServer api(JsonNode... secrets) {
     var json = Map.of("Content-Type", "application/json");
     String kinds =
@@ -147,7 +149,8 @@ final class Chart implements AutoCloseable {
     helm.destroyForcibly().onExit().join();
   }
 
-  /// The JVM of Helm. Each line of its input is the folder of a chart.
+  /// The entry point of the JVM that runs Helm. Each line of standard input names the folder of a
+  /// chart.
   public static void main(String[] arguments) throws IOException {
     var lines = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The script with which the launchers choose a startup cache.
+/// Tests the script that the launchers use to choose a startup cache.
 class ClusteredTest {
   @TempDir Path folder;
 

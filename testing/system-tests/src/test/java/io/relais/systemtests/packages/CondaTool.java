@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Assumptions;
 public final class CondaTool {
   private CondaTool() {}
 
-  /// Skips the test if it is missing.
+  /// Returns the path of the program, or skips the test if the program is not on the `PATH`.
   public static Path require(String name) {
     return Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
         .map(folder -> Path.of(folder, name))

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/// Pastes the commands of the manual on a host that has Docker, and neither Java nor a registry.
+/// Runs the commands from the manual on a host that has Docker, but no Java and no access to a
+/// registry.
 @Tag("install")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DockerTest {
@@ -103,7 +104,7 @@ class DockerTest {
     assertThat(device("mosquitto_sub -C 1 -W 60 -p 1892")).isEqualTo("open\n");
   }
 
-  /// Its first stage needs the internet.
+  /// Builds only the last stage, because the first stage of the Dockerfile needs internet access.
   @Test
   void the_last_stage_of_the_dockerfile_has_the_settings_of_the_image() {
     host.run(
@@ -116,7 +117,7 @@ class DockerTest {
     }
   }
 
-  /// Does what the Supervisor of Home Assistant does with a local app.
+  /// Performs the steps that the Home Assistant Supervisor performs for a local app.
   @Test
   @Tag("release")
   void the_app_for_home_assistant_is_built_started_and_restored(@TempDir Path folder)

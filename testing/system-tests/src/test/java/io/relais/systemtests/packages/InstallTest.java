@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Installs the packages on a bare Debian. The commands for the service come from the manual.
+/// Installs the packages on a minimal Debian system. The commands that set up the service are taken
+/// from the manual.
 @Tag("install")
 class InstallTest {
 
@@ -94,7 +95,7 @@ class InstallTest {
       download(host, Packages.archive());
       host.run(documented("install", "Other Linux systems"));
 
-      // DuckDB must also work within the limits that the unit sets.
+      // DuckDB must also work within the limits that the systemd unit sets.
       host.run(
           """
           export RELAIS_NEW_PASSWORD=secret-of-the-test
@@ -144,7 +145,7 @@ class InstallTest {
     await()
         .atMost(Duration.ofMinutes(3))
         .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofSeconds(1)) // each look starts programs
+        .pollInterval(Duration.ofSeconds(1)) // each poll starts processes
         .untilAsserted(() -> assertThat(host.run(script)).contains(expected));
   }
 

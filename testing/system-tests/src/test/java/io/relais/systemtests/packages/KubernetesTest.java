@@ -34,8 +34,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/// Checks the chart without a Kubernetes. The scripts in testing/system-tests/kubernetes use a real
-/// one.
+/// Checks the Helm chart without a Kubernetes cluster. The scripts in
+/// testing/system-tests/kubernetes use a real cluster.
 @Tag("install")
 class KubernetesTest {
   private static final Path PLAIN = Path.of("../../dist/deploy/kubernetes/relais.yaml");
@@ -53,7 +53,8 @@ class KubernetesTest {
           PodDisruptionBudget.class,
           ServiceMonitor.class);
 
-  /// The model would collect unknown fields instead of refusing them.
+  /// A mapper that rejects unknown fields. By default, the Kubernetes model classes collect them
+  /// instead.
   private static final ObjectMapper STRICT =
       new ObjectMapper()
           .setAnnotationIntrospector(
@@ -205,7 +206,7 @@ class KubernetesTest {
     assertThat(pod.findValuesAsString("mountPath")).contains("/plugins");
   }
 
-  /// `helm upgrade --reuse-values` takes the defaults of the old chart.
+  /// `helm upgrade --reuse-values` uses the defaults of the old chart.
   @Test
   void the_values_of_an_older_chart_give_the_same_objects() throws IOException {
     String without =
@@ -246,7 +247,8 @@ class KubernetesTest {
     return checked(chart.render(values));
   }
 
-  /// Checks each object against the model of the API. Returns them by kind and name.
+  /// Validates each object against the Kubernetes API model, and returns the objects keyed by kind
+  /// and name.
   static JsonNode checked(String manifests) throws IOException {
     ObjectNode all = YAML.createObjectNode();
     for (JsonNode object :

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The limits that the launchers give to the JVM.
+/// Tests the memory limits that the launchers pass to the JVM.
 class MemoryTest {
   @TempDir Path root = Path.of("");
 
@@ -83,7 +83,8 @@ class MemoryTest {
   @Test
   @Tag("faults")
   void a_node_with_the_smallest_heap_opens_more_subscriptions_than_it_would_accept() {
-    // Together they count as 36 MB, and two fifths of the smaller heap are 26 MB.
+    // The 150 subscriptions count as 36 MB in total, which exceeds two fifths of the smaller heap
+    // (26 MB).
     String topic = "x".repeat(60_000);
     try (RelaisProcess node = start("-Xmx1g");
         Clients clients = new Clients(node)) {

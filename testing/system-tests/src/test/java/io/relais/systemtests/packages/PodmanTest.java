@@ -28,11 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/// The image and the pod of the chart, on one host with Podman.
+/// Runs the container image and the chart's pod with Podman on a single host.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("release")
 class PodmanTest {
-  /// The default folder is on an overlay, which Podman cannot use.
+  /// The Podman command with a different storage folder. The default folder is on an overlay file
+  /// system, which Podman cannot use.
   private static final String PODMAN =
       "podman --root /var/lib/docker --runroot /run/test --runtime runc --cgroup-manager cgroupfs ";
 
@@ -105,7 +106,7 @@ class PodmanTest {
     String dns =
         all.at("/StatefulSet relais/spec/serviceName").asString() + ".relais.svc.cluster.local";
     host.run("echo 127.0.0.1 " + dns + " relais-0." + dns + " >>/etc/hosts");
-    // Podman 4.3 does not decode the secrets of Kubernetes.
+    // Podman 4.3 does not decode Kubernetes Secrets.
     for (var file : all.at("/Secret relais-cluster/data").properties()) {
       host.run(
           "echo %s | base64 -d | install -D /dev/stdin /tls/%s"
@@ -117,7 +118,7 @@ class PodmanTest {
             + "' | "
             + PODMAN
             + "secret create relais-admin -");
-    // The host may not raise its limits to the defaults of Podman.
+    // The host is not allowed to raise its ulimits to Podman's defaults.
     host.run(
         """
           cat >/etc/containers/containers.conf <<END
@@ -148,7 +149,7 @@ class PodmanTest {
         .doesNotContain("[aot", "ERROR");
   }
 
-  /// Adds what Kubernetes would provide: the name of the pod, its volumes and a network.
+  /// Adds what Kubernetes would provide: the pod's name, its volumes and a network.
   private static String forPodman(JsonNode all) {
     String additions =
         """
@@ -161,7 +162,8 @@ class PodmanTest {
             - { name: data, persistentVolumeClaim: { claimName: data } }
         """;
     JsonNode pod = YAML.readerForUpdating(pod(all).deepCopy()).readValue(additions);
-    // Podman would probe with curl, which the image lacks. It refuses ports with hostNetwork.
+    // Podman would run the probes with curl, which the image lacks. Podman also rejects `ports`
+    // together with `hostNetwork`.
     pod.withObject("/spec/containers/0").remove(List.of("startupProbe", "livenessProbe", "ports"));
     pod.withObject("/spec/volumes/1")
         .remove(List.of("secret"))

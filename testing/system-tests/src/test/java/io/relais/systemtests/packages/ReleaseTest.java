@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.dataformat.yaml.YAMLMapper;
 
-/// What a release has besides the program.
+/// Tests the parts of a release other than the program itself.
 @Tag("install")
 class ReleaseTest {
   @TempDir Path folder = Path.of("");

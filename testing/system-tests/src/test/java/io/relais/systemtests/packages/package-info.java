@@ -1,4 +1,4 @@
-/// The packages on booted Debian machines and in containers.
+/// Tests of the packages on booted Debian machines and in containers.
 @NullMarked
 package io.relais.systemtests.packages;
 

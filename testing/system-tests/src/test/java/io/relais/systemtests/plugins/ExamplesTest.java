@@ -37,9 +37,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Builds `examples` outside the tree, against the jars of this build in a Maven repository of
-/// their own, and runs them. `./relais test ExamplesTest` builds the jars first, because this file
-/// reads the property `relais.jars`.
+/// Builds the `examples` folder outside the source tree and runs the examples. They are built
+/// against this build's jars, which are installed in a separate Maven repository. `./relais test
+/// ExamplesTest` builds the jars first, because this file reads the property `relais.jars`.
 @Tag("tools")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ExamplesTest {
@@ -66,12 +66,13 @@ class ExamplesTest {
         "built");
     run(folder, "tar", "czf", "relais-1-maven.tar.gz", "-C", "built", "io");
     run(folder, "env", "HOME=" + folder, "sh", "-ec", Manual.documented("install", "Maven"));
-    // Everything but Relais comes from the repository of this build, if it is there.
+    // All dependencies except Relais come from this build's local Maven repository, if they are
+    // present there.
     run(
         examples,
         "env",
         "JAVA_HOME=" + JDK,
-        // The JDK of this build knows the authority of a company's mirror.
+        // This build's JDK trusts the CA of a corporate Maven mirror.
         "MAVEN_OPTS=-Djavax.net.ssl.trustStore="
             + System.getProperty("java.home")
             + "/lib/security/cacerts",
@@ -226,7 +227,7 @@ class ExamplesTest {
                 .exports())
         .map(Object::toString)
         .containsExactly("io.relais.embedded");
-    // The jars of Ratis share packages, so they cannot be modules.
+    // The Ratis jars have split packages, so they cannot be on the module path.
     run(target, "sh", "-ec", "mkdir raft; mv dependency/ratis-* dependency/relais-raft-* raft");
     List<String> command =
         List.of(

@@ -45,9 +45,9 @@ public final class PluginJar {
     assertThat(code).as("%s", errors).isZero();
   }
 
-  /// The plugin `odd`, which is compiled once for each JVM.
+  /// Builds the plugin `odd`, which is compiled only once per JVM.
   ///
-  /// @return a folder with its jar
+  /// @return a folder that contains the plugin's jar
   public static synchronized Path odd(String version) throws IOException {
     Path work = Path.of("target", "plugins-" + ProcessHandle.current().pid());
     Path classes = Files.exists(work.resolve("Odd")) ? work.resolve("Odd") : compile("Odd", work);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// A jar in the folder of the key `plugins`.
+/// Tests a plugin jar in the folder that the `plugins` setting names.
 class PluginsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A program that embeds `relais-server` as the release ee8dce79 allowed.
+/// Tests a program that embeds `relais-server` in the way that release ee8dce79 allowed.
 @Tag("compatibility")
 class ReleasedProgramTest {
   @Test

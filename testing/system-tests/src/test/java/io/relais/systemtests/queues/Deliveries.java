@@ -9,14 +9,15 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/// What the members of one group received, by the number that each message has for a payload.
+/// Records the messages that the members of one group received. Each message is identified by the
+/// number in its payload.
 ///
-/// Owner: guarded by itself. Limits: a wait lasts [#TIMEOUT_SECONDS] after the last thing that
-/// came.
+/// Owner: any thread; guarded by this object's lock. Limits: a wait fails [#TIMEOUT_SECONDS] after
+/// the last delivery.
 final class Deliveries {
   private static final long TIMEOUT_SECONDS = 20;
 
-  /// @param by the connection that it came on
+  /// @param by the connection on which the message arrived
   private record Delivery(Member.Connection by, int qos) {}
 
   private final Map<Integer, List<Delivery>> byNumber = new HashMap<>();
@@ -28,12 +29,12 @@ final class Deliveries {
     notifyAll();
   }
 
-  /// How many messages came, each counted once.
+  /// Returns the number of distinct messages received.
   synchronized int size() {
     return byNumber.size();
   }
 
-  /// Waits until so many messages came.
+  /// Waits until `count` distinct messages have been received.
   synchronized void await(int count) throws InterruptedException {
     lastNanos = System.nanoTime();
     while (byNumber.size() < count) {
@@ -45,7 +46,7 @@ final class Deliveries {
     }
   }
 
-  /// Waits until all of these came.
+  /// Waits until the messages with all the given numbers have been received.
   synchronized void awaitAll(Iterable<Integer> numbers) throws InterruptedException {
     for (int number : numbers) {
       while (!byNumber.containsKey(number)) {
@@ -54,10 +55,13 @@ final class Deliveries {
     }
   }
 
-  /// Every message came, and of each only one delivery is final: one at QoS 2, or one at QoS 1 on a
-  /// connection that stands. Others were on connections that ended, whose unacknowledged messages
-  /// go to other members. In which order deliveries are noted says nothing: what a connection had
-  /// received when it was cut may be read after another member got it.
+  /// Checks that every published message was received and has at most one final delivery. A
+  /// delivery is final if it was at QoS 2, or at QoS 1 on a connection that is still open. All
+  /// other deliveries were on connections that have closed, whose unacknowledged messages go to
+  /// other members.
+  ///
+  /// The order in which deliveries are recorded is meaningless: a message that a connection had
+  /// received when it was cut may be read after another member has received the same message.
   synchronized void check(Iterable<Integer> published) {
     var lost = new TreeSet<Integer>();
     List<String> duplicated = new ArrayList<>();
@@ -74,7 +78,7 @@ final class Deliveries {
     assertThat(duplicated).as("came again without a reason").isEmpty();
   }
 
-  /// How many came more than once.
+  /// Returns the number of messages that were received more than once.
   synchronized long repeated() {
     return byNumber.values().stream().filter(all -> all.size() > 1).count();
   }

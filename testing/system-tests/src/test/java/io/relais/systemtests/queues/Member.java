@@ -24,22 +24,22 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A member of a shared group that takes whatever comes, acknowledges it and writes it down, over
-/// any number of connections.
+/// A member of a shared subscription group that acknowledges and records every message it receives,
+/// across any number of connections.
 ///
-/// Owner: the test's thread; a virtual thread reads each connection. Limits: an answer is waited
-/// for 10 s.
+/// Owner: the test thread; each connection is read by a virtual thread. Limits: waits up to 10 s
+/// for a response.
 final class Member {
   private static final ProtocolVersion VERSION = ProtocolVersion.MQTT_5;
 
-  /// Says that a connection is over, as an answer.
+  /// A sentinel that is queued as a response when the connection has closed.
   private static final Packet END = new Packet.Disconnect(ReasonCode.SUCCESS, Properties.NONE);
 
   private final String id;
   private final boolean persistent;
   private final String filter;
   private final Deliveries deliveries;
-  private final Set<Integer> open = new HashSet<>(); // QoS 2, between PUBLISH and PUBREL
+  private final Set<Integer> open = new HashSet<>(); // QoS 2 packet IDs between PUBLISH and PUBREL
   private @Nullable Connection connection;
 
   Member(String id, boolean persistent, String filter, Deliveries deliveries) {
@@ -49,7 +49,8 @@ final class Member {
     this.deliveries = deliveries;
   }
 
-  /// Connects anew; if there is a connection, this one takes it over.
+  /// Opens a new connection, which takes over the session from the existing connection, if there is
+  /// one.
   Member connect(BrokerUnderTest broker) {
     Connection before = connection;
     Connection fresh = new Connection(broker);
@@ -85,14 +86,14 @@ final class Member {
     }
   }
 
-  /// Ends the connection as a failing network does.
+  /// Drops the connection abruptly, as a network failure would.
   void cut() {
     now().close(true);
     now().awaitEnd();
     connection = null;
   }
 
-  /// Ends the session with the connection.
+  /// Disconnects and ends the session.
   void endSession() {
     Properties now = Properties.builder().add(Property.SESSION_EXPIRY_INTERVAL, 0L).build();
     now().send(new Packet.Disconnect(ReasonCode.SUCCESS, now));
@@ -100,7 +101,7 @@ final class Member {
     connection = null;
   }
 
-  /// The broker is gone.
+  /// Waits until the connection has closed after the broker has stopped.
   void awaitEnd() {
     now().awaitEnd();
     connection = null;
@@ -113,7 +114,7 @@ final class Member {
     return connection;
   }
 
-  /// One connection.
+  /// One network connection of this member.
   final class Connection {
     private final Link link;
     private final BlockingQueue<Packet> answers = new LinkedBlockingQueue<>();
@@ -131,7 +132,8 @@ final class Member {
       return isOpen;
     }
 
-    /// What comes is handled from now on: whoever had the session before has seen all of its own.
+    /// Starts handling incoming packets. Called once the session's previous connection has
+    /// processed all of its packets.
     synchronized void begin() {
       begun = true;
       for (Packet packet; (packet = early.poll()) != null; ) {
@@ -144,7 +146,7 @@ final class Member {
         while (true) {
           take(Wire.read(in.readUnsignedByte(), in, VERSION));
         }
-      } catch (IOException e) { // the end, by whichever side
+      } catch (IOException e) { // either side closed the connection
         isOpen = false;
         answers.add(END);
       }
@@ -181,7 +183,7 @@ final class Member {
           open.remove(pubrel.packetId());
           send(new Packet.Pubcomp(pubrel.packetId(), ReasonCode.SUCCESS, Properties.NONE));
         }
-        default -> {} // DISCONNECT of one that is taken over
+        default -> {} // the DISCONNECT sent to a connection whose session was taken over
       }
     }
 
@@ -189,7 +191,7 @@ final class Member {
       try {
         link.out().write(Wire.encode(packet, VERSION));
         link.out().flush();
-      } catch (IOException e) { // it ended; its reader sees that too
+      } catch (IOException e) { // the connection has closed, which the reader thread also detects
         isOpen = false;
       }
     }

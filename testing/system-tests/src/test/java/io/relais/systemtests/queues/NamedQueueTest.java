@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// `$queue/<name>/<filter>` on a single node.
+/// Tests `$queue/<name>/<filter>` on a single node.
 class NamedQueueTest {
   @RegisterExtension static final EmbeddedRelais relais = EmbeddedRelais.start();
 

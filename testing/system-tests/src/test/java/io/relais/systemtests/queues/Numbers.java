@@ -8,11 +8,12 @@ import io.relais.protocol.Properties;
 import io.relais.protocol.ReasonCode;
 import io.relais.testkit.MqttSocket;
 
-/// Publishes and expects messages whose payloads count up.
+/// Publishes and expects messages whose payloads are consecutive numbers.
 final class Numbers {
   private Numbers() {}
 
-  /// Mixes QoS 0 in, unless `qos` is above 0. All are stored when this returns.
+  /// Publishes the numbers from `from` up to, but not including, `below`. If `qos` is 0, every 50th
+  /// message and the last one use QoS 1, so all messages are stored when this method returns.
   static void publish(MqttSocket publisher, String topic, int from, int below, int qos) {
     for (int i = from; i < below; i++) {
       publisher.publish(
@@ -20,7 +21,7 @@ final class Numbers {
     }
   }
 
-  /// Acknowledges them too. They must come in order.
+  /// Expects the messages in order, and acknowledges each one.
   static void expect(MqttSocket consumer, int from, int below) {
     int next = from;
     int unreleased = 0;

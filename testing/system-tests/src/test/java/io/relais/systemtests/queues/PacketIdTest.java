@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// A packet id means one message from its PUBLISH to its last acknowledgement, whatever happens to
-/// others meanwhile.
+/// Checks that a packet ID identifies one message from its PUBLISH to its last acknowledgement,
+/// whatever happens to other messages in the meantime.
 class PacketIdTest {
   private static final int IDS = 65_535;
 
@@ -67,7 +67,8 @@ class PacketIdTest {
     publish(0, 2);
     Packet.Publish first = slow.expectPublish();
     Packet.Publish second = slow.expectPublish();
-    publish(2, IDS + 1); // only the last has room, and would have the id of the first
+    // only the last message stays in the queue, and it would get the packet ID of the first
+    publish(2, IDS + 1);
 
     slow.sendPuback(second.packetId());
 
@@ -100,7 +101,7 @@ class PacketIdTest {
     MqttSocket publisher = clients.open(MQTT_5);
     publisher.connect(id, options -> options.persistent());
     publisher.send(publishing(topic, "first", 2, 7));
-    publisher.expectAck(PacketType.PUBREC, 7); // and the client never sees it
+    publisher.expectAck(PacketType.PUBREC, 7); // pretend that the client never received this PUBREC
     publisher.cut();
     mayPublish = false;
 

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What holds for both `$queue` and `$replay`: access rules, crashes, exports and clusters.
+/// Tests behaviour that applies to both `$queue` and `$replay`: access rules, crashes, exports and
+/// clusters.
 class QueueAndReplayTest {
   private static final String QUEUE = "queues.jobs.filter=jobs/#";
   private static final String JOBS = "$queue/jobs/jobs/#";
@@ -82,7 +83,7 @@ class QueueAndReplayTest {
               .connected(MQTT_5, c -> c.property(Property.RECEIVE_MAXIMUM, 5))
               .subscribe(JOBS, 1);
 
-      // After each SUBSCRIBE, the queue is read again from the denied message on.
+      // After each SUBSCRIBE, the broker reads the queue again, starting at the denied message.
       for (int next = 0, subacks = 0; next < 500 || subacks < 500; ) {
         if (first.expectPacket() instanceof Packet.Publish message) {
           assertThat(MqttSocket.text(message)).isEqualTo(Integer.toString(next++));
@@ -178,7 +179,8 @@ class QueueAndReplayTest {
       MqttSocket publisher = clients.connected(MQTT_5);
       publish(publisher, "jobs/a", 0, 10, 1);
       expect(reader, 0, 10);
-      reader.subscribe("$replay/1h/jobs/#", 1).disconnect(); // this must not begin it again
+      // subscribing again must not restart the replay
+      reader.subscribe("$replay/1h/jobs/#", 1).disconnect();
       publish(publisher, "jobs/a", 10, 20, 1);
       consumer.expectPublish();
       process.process().kill();

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// `$replay/<from>/<filter>` on a single node.
+/// Tests `$replay/<from>/<filter>` on a single node.
 class ReplayTest {
   @RegisterExtension
   static final EmbeddedRelais relais =
@@ -83,7 +83,7 @@ class ReplayTest {
     publish(publisher, "plant/on", 2_000, 2_600, 0);
 
     var labels = live.expectPublish().properties().userProperties();
-    live.expectSilence(); // its window is full
+    live.expectSilence(); // the client's in-flight window is full
 
     assertThat(labels)
         .map(property -> property.name())

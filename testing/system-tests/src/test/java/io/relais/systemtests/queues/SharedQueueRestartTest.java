@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A process that is killed while a shared group works, and starts again over the same data.
+/// Kills the broker process while a shared subscription group is consuming, and restarts it with
+/// the same data directory.
 @Tag("faults")
 class SharedQueueRestartTest {
   private static final int EACH_ROUND = 4_000;
@@ -56,8 +57,8 @@ class SharedQueueRestartTest {
     }
   }
 
-  /// Publishes until the process is gone. What is not acknowledged then may come or not, and is not
-  /// published again.
+  /// Publishes until the process is killed. Messages that are unacknowledged at that point may or
+  /// may not be delivered, and are not published again.
   private static FutureTask<Void> startPublishing(
       RelaisProcess relais, AtomicInteger next, List<Integer> acknowledged) {
     var task =

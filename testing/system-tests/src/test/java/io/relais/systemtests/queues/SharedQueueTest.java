@@ -24,7 +24,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What a shared group with a persistent member is owed: its queue, one situation after the other.
+/// Tests the queue of a shared subscription group that has a persistent member, one scenario at a
+/// time.
 class SharedQueueTest {
   private static final UnaryOperator<Connecting> PERSISTENT = Connecting::persistent;
 
@@ -33,7 +34,8 @@ class SharedQueueTest {
   private final String topic = clients.topic();
   private String group = "$share/g/" + topic;
 
-  /// The group has a queue, and nobody is connected.
+  /// Adds a persistent member and disconnects it, so that the group has a queue. Returns the
+  /// member's client ID.
   private String away() {
     String id = clients.id();
     MqttSocket member = clients.open(MQTT_5);
@@ -48,7 +50,7 @@ class SharedQueueTest {
     return member;
   }
 
-  /// A member with room for so many.
+  /// Connects and subscribes a member with the given Receive Maximum.
   private MqttSocket member(boolean persistent, int receiveMaximum, int qos) {
     MqttSocket member = clients.open(MQTT_5);
     member.connect(
@@ -177,8 +179,8 @@ class SharedQueueTest {
     lazy.subscribe(group, 1);
     String other = away();
     publish(0, 5, 1);
-    List<String> unacknowledged =
-        new ArrayList<>(); // by way of the other one, if that had not quite left
+    // may arrive via the other member, if that member had not fully disconnected yet
+    List<String> unacknowledged = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
       unacknowledged.add(text(lazy.expectPublish()));
     }
@@ -206,7 +208,7 @@ class SharedQueueTest {
       publishers.get(i % 16).publish(topic + "/" + i % 64, "" + i, 1);
     }
 
-    // Where topic or publisher decide, what is the lazy one's waits for it.
+    // With the hash policies, messages that are assigned to the lazy member wait for that member.
     List<String> got = receive(other, policy.startsWith("hash") ? 40 : 315);
     lazy.cut();
     got.addAll(receive(other, 320 - got.size()));

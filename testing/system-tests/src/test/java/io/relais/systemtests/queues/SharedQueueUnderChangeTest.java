@@ -16,14 +16,15 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Shared groups whose members come and go while messages flow: each message to exactly one of
-/// them, but for what is sent again with a reason.
+/// Tests shared subscription groups whose members join and leave while messages flow. Each message
+/// must reach exactly one member, except for justified redeliveries.
 class SharedQueueUnderChangeTest {
   private static final int PIPELINED = 20;
 
   private final Deliveries deliveries = new Deliveries();
 
-  /// Publishes numbers, of QoS 1 and 2 in turn, all acknowledged when it returns.
+  /// Publishes the numbers in batches, which alternate between QoS 1 and 2 if `mixed` is set. All
+  /// messages are acknowledged when this method returns.
   static void publish(MqttSocket publisher, String topic, int from, int to, boolean mixed) {
     for (int at = from; at < to; at += PIPELINED) {
       int qos = mixed && at / PIPELINED % 2 == 1 ? 2 : 1;
@@ -103,7 +104,8 @@ class SharedQueueUnderChangeTest {
       }
       default -> {
         if (keepsQos2) {
-          // What it has at QoS 2 ends with the session, so it stays.
+          // This member keeps its session, because its in-flight QoS 2 messages would be lost if
+          // the session ended.
           member.subscribe(1);
           member.subscribe(2);
         } else if (memberIndex != 4) {

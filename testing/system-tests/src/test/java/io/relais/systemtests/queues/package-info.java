@@ -1,5 +1,5 @@
-/// Queues that are handed out to the members of a shared group, under change, at their limits and
-/// over restarts.
+/// Tests of queues whose messages are distributed to the members of a shared subscription group:
+/// during membership changes, at their limits and across restarts.
 @NullMarked
 package io.relais.systemtests.queues;
 

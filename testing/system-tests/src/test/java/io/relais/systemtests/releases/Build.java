@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// A build of Relais that can be run.
+/// A runnable build of Relais.
 ///
-/// @param command what runs `relais`
-/// @param classPath the classes of the program
+/// @param command the command line that runs `relais`
+/// @param classPath the class path of the program
 record Build(List<String> command, String classPath) {
   static Build today() {
     return new Build(RelaisProcess.command(List.of()), RelaisProcess.classPath());
   }
 
-  /// Builds the checkout first, if it is not built.
+  /// Returns the build in a checkout, building it first if necessary.
   static Build of(Path checkout) throws IOException {
     String launcher = checkout.toAbsolutePath().resolve("relais").toString();
     Commands.run(launcher, "--version");
@@ -27,7 +27,7 @@ record Build(List<String> command, String classPath) {
     return new Build(List.of(launcher), Files.readString(cli.resolve("target/classpath")).strip());
   }
 
-  /// Of a checkout that `record-release` has built.
+  /// Returns the class folders of a checkout that `record-release` has built.
   static List<Path> classFolders(Path checkout) throws IOException {
     return JavaApi.classFolders(
         checkout, Files.exists(checkout.resolve("tools")) ? "target/unchecked" : "target");
@@ -38,9 +38,10 @@ record Build(List<String> command, String classPath) {
     return Commands.run(with(arguments).toArray(String[]::new));
   }
 
-  /// @param arguments separated by spaces
+  /// @param arguments the arguments of `relais`, separated by spaces
   ServerProcess start(Path directory, Map<String, String> environment, String arguments) {
-    // A JVM leaves a signal ignored if it inherits it so, like SIGINT in a background job.
+    // Reset SIGINT, because a JVM keeps ignoring a signal that it inherits as ignored, like SIGINT
+    // in a background job.
     List<String> all =
         Stream.concat(Stream.of("env", "--default-signal=INT"), with(arguments).stream()).toList();
     return ServerProcess.start(

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// New installations get a changed default, and the data of earlier releases keeps the old one.
+/// Checks that when a default changes, new installations get the new value, while data directories
+/// from earlier releases keep the old one.
 @Tag("compatibility")
 class ChangedDefaultsTest {
   private static final String SETTING = "mqtt.maintenance-reason-codes";

@@ -14,10 +14,10 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParameterException;
 
-/// The commands with their options and parameters. They come from the parser's model, because the
-/// help leaves out hidden names.
+/// Lists the commands with their options and parameters. They are read from the parser's model,
+/// because the help output omits hidden names.
 ///
-/// Owner: one listing, in [InsideBuild].
+/// Owner: the single listing that creates this object, in [InsideBuild].
 final class CommandFacts {
   private static final String UNKNOWN = "--no-such-option";
 
@@ -44,7 +44,7 @@ final class CommandFacts {
         }
       }
       if (isRequired(option)) {
-        // The first name, so that a further one does not look like another required option.
+        // Use only the first name, so that a new alias does not look like another required option.
         facts.add(subject + REQUIRES + option.names()[0]);
       }
     }
@@ -56,7 +56,7 @@ final class CommandFacts {
       }
     }
     addWrongUsage(name, command);
-    for (var subcommand : command.getSubcommands().entrySet()) { // aliases too
+    for (var subcommand : command.getSubcommands().entrySet()) { // includes aliases
       addCommand(name + " " + subcommand.getKey(), subcommand.getValue());
     }
   }
@@ -81,12 +81,14 @@ final class CommandFacts {
     }
   }
 
-  /// In a group, "required" only means that the others of the group need it.
+  /// Whether the argument is always required. In an argument group, "required" only means that the
+  /// group's other arguments need it.
   private static boolean isRequired(ArgSpec argument) {
     return argument.required() && argument.group() == null;
   }
 
-  /// Only parses, so that a command which takes any word does not run.
+  /// Records the exit code for an unknown option. Only parses the arguments, so that a command that
+  /// accepts any word does not run.
   private void addWrongUsage(String name, CommandLine command) throws Exception {
     try {
       command.parseArgs(UNKNOWN);

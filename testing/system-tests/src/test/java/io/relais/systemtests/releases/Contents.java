@@ -15,11 +15,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Compares data directories that no node uses.
+/// Compares data directories that are not in use by a node.
 final class Contents {
   private Contents() {}
 
-  /// The directory is sound, and exports the same as the release did.
+  /// Asserts that the directory is undamaged, and that its export equals the export that the
+  /// release made.
   static void assertSame(Path data, Sample sample) throws IOException {
     var export = new StringWriter();
     StoreFiles.export(data, export, "test");
@@ -29,7 +30,8 @@ final class Contents {
     assertThat(StoreFiles.check(data).damages()).isEmpty();
   }
 
-  /// Without the header, and the numbers that a migration gives anew.
+  /// Returns the lines of an export without the header and without the expiry numbers, which a
+  /// migration reassigns.
   private static List<String> items(String export) {
     return export
         .lines()
@@ -38,7 +40,7 @@ final class Contents {
         .toList();
   }
 
-  /// The size and a checksum of each file that holds data.
+  /// Returns the size and a checksum of each file that holds data.
   static Map<Path, String> files(Path data) throws IOException {
     Map<Path, String> all = new TreeMap<>();
     try (Stream<Path> files = Files.walk(data)) {

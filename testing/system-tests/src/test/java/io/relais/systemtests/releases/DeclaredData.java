@@ -16,7 +16,8 @@ final class DeclaredData {
 
   private static final String KEY = "rk_0123456789abcdef_" + "declared".repeat(8);
 
-  /// The access rules replace those of [SampleWriter], so they repeat them.
+  /// The declared access rules replace the rules that [SampleWriter] sets, so the declaration
+  /// repeats those rules.
   private static final String DECLARATION =
       """
       {'users': {'alice': {'password-hash': '%1$s', 'groups': ['acme']}, 'gus': {'password-hash': '%1$s'}},
@@ -56,7 +57,7 @@ final class DeclaredData {
     api.put(PATH, declaration.toString()).is(200);
   }
 
-  /// @param declaration what the release applied last
+  /// @param declaration the declaration that the release applied last
   static void assertStillManaged(Api api, JsonNode declaration) {
     // This compares the channel's secret too, so the node must have decrypted it.
     Api.Answer same = api.put(PATH + "?dryRun=true", declaration.toString()).is(200);

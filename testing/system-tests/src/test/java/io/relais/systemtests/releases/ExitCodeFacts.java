@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The exit codes, from commands that run.
+/// Collects exit codes by running commands.
 final class ExitCodeFacts {
-  /// Long enough for a machine that has many other things to do.
+  /// The timeout for one command, long enough for a heavily loaded machine.
   private static final Duration RUN_MAX = Duration.ofMinutes(5);
 
   private static final String START = "start --set admin.bind=127.0.0.1:0 --listen 127.0.0.1:";
@@ -31,7 +31,8 @@ final class ExitCodeFacts {
     return "exit relais " + situation + ": " + code;
   }
 
-  /// Of commands that can share a JVM. The result includes the facts of [CommandFacts].
+  /// Returns the exit codes of the commands that can share a JVM. The result includes the facts
+  /// from [CommandFacts].
   static List<String> ofCommands(Build build, ProbedNode node, int deadPort) throws IOException {
     Path home = node.directory.resolve("manager");
     Path group = Files.createDirectories(home.resolve("busy.d"));
@@ -83,7 +84,7 @@ final class ExitCodeFacts {
     return all;
   }
 
-  /// Of commands that need a process of their own. Stops the node.
+  /// Returns the exit codes of the commands that need their own process. Stops the node.
   static List<String> ofProcesses(Build build, ProbedNode node) throws IOException {
     List<String> facts = new ArrayList<>();
     facts.add(

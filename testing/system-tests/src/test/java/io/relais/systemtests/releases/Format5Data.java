@@ -24,7 +24,7 @@ final class Format5Data {
 
   private Format5Data() {}
 
-  /// @return the paths that show the data
+  /// @return the API paths that return the data
   static List<String> write(Api api, Clients clients) {
     SampleWriter.change(
         api,

@@ -23,7 +23,7 @@ final class Format6Data {
         .has("database");
   }
 
-  /// @return the paths that show the data
+  /// @return the API paths that return the data
   static List<String> write(Api api) {
     SampleWriter.change(
         api, "'telemetry.rules.telegraf': {'database': true, 'retention': 'never'}");

@@ -10,17 +10,18 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 
-/// A JVM with the classes of a build and those of the tests. It reads the model of the commands,
-/// and runs many commands for the price of one start.
+/// Runs a JVM with the classes of a build plus the test classes. That JVM reads the command model
+/// and runs many commands, so the startup cost is paid only once.
 final class InsideBuild {
-  /// Tells the results from what the commands print.
+  /// The prefix that distinguishes result lines from the commands' own output.
   private static final String MARK = "fact: ";
 
   private InsideBuild() {}
 
-  /// Returns the facts of [CommandFacts], and an exit code for each situation.
+  /// Returns the facts from [CommandFacts], and an exit code for each situation.
   ///
-  /// @param situations each with the arguments of `relais`, separated by spaces
+  /// @param situations maps the name of each situation to the arguments of `relais`, separated by
+  ///   spaces
   static List<String> facts(
       Build build, Map<String, String> environment, Map<String, String> situations) {
     List<String> command = new ArrayList<>(List.of("env"));
@@ -56,10 +57,10 @@ final class InsideBuild {
     }
     System.out.println();
     facts.forEach(fact -> System.out.println(MARK + fact));
-    System.exit(0); // the clients leave threads behind
+    System.exit(0); // the clients leave threads running
   }
 
-  /// The command line that `Main.main` executes for these arguments.
+  /// Returns the command line that `Main.main` executes for these arguments.
   private static CommandLine relais(String... arguments) throws ReflectiveOperationException {
     Method create =
         Class.forName("io.relais.cli.Main").getDeclaredMethod("commandLine", String[].class);

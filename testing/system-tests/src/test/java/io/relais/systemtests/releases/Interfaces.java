@@ -12,10 +12,11 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// What a build offers to programs, as sorted lines with one fact each.
+/// The interfaces that a build offers to programs, as sorted lines with one fact each.
 ///
-/// A later build may add lines, but not lose one. The exception is `SUBJECT requires NAME`, which
-/// is a duty of the caller: it may go, but a subject that is a line itself must not gain one.
+/// A later build may add lines but must not remove any. The exception is `SUBJECT requires NAME`,
+/// which states an obligation of the caller. Such a line may be removed, but must not be added for
+/// a subject that already had a line in the earlier build.
 record Interfaces(NavigableSet<String> facts) {
   static final String REQUIRES = " requires ";
 
@@ -23,12 +24,13 @@ record Interfaces(NavigableSet<String> facts) {
     return new Interfaces(new TreeSet<>(facts));
   }
 
-  /// Runs the build to find out.
+  /// Runs the build to discover its interfaces.
   ///
-  /// @param directory an empty one, for the files of nodes and commands
+  /// @param directory an empty directory for the files of nodes and commands
   static Interfaces of(Build build, Path directory) throws IOException {
     NavigableSet<String> facts = new TreeSet<>(KeyFacts.of(build));
-    // Bound but not listening: connections are refused, and nobody else can take the port.
+    // The socket is bound but not listening, so connections are refused and no other process can
+    // take the port.
     try (var deadSocket = new Socket()) {
       deadSocket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       int deadPort = deadSocket.getLocalPort();
@@ -55,7 +57,7 @@ record Interfaces(NavigableSet<String> facts) {
     Files.write(file, facts);
   }
 
-  /// What a program that was written against these interfaces stumbles over in the later ones.
+  /// Returns the changes in `later` that would break a program written against these interfaces.
   List<String> brokenBy(Interfaces later) {
     Stream<String> gone =
         facts.stream()

@@ -23,10 +23,12 @@ class InterfacesTest {
   static final Path RELEASES = Path.of("src/test/resources/releases");
   private static final String RECORDED = "interfaces.txt";
 
-  /// The lines of a release that were given up on purpose, below a comment that says why.
+  /// The file with the lines of a release that were deliberately withdrawn, each below a comment
+  /// that gives the reason.
   private static final String WITHDRAWN = "interfaces-withdrawn.txt";
 
-  /// What a release did without describing it.
+  /// The file with behaviour that a release had but did not describe, and that was therefore not
+  /// recorded.
   private static final String UNRECORDED = "interfaces-unrecorded.txt";
 
   @BeforeAll

@@ -32,10 +32,11 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-/// The classes of a build, or a selection of them. Java programs are promised the [#published]
-/// types, which may grow, and the [#frozen] types with the members that they have in 1.1.0.
+/// The classes of a build, or a selection of them. The compatibility promise to Java programs
+/// covers the [#published] types, which may grow, and the [#frozen] types with the members that
+/// they have in 1.1.0.
 ///
-/// @param classes by names like `io/relais/spi/Sink`
+/// @param classes the class files, keyed by names like `io/relais/spi/Sink`
 record JavaApi(SortedMap<String, byte[]> classes) {
   static final String RECORDED = "java-api.jar";
 
@@ -51,18 +52,19 @@ record JavaApi(SortedMap<String, byte[]> classes) {
     return of(classFolders(Commands.inRepository(""), Commands.buildFolder()));
   }
 
-  /// @param buildFolder of each module, like `target`
+  /// @param buildFolder the name of each module's build folder, like `target`
   static List<Path> classFolders(Path checkout, String buildFolder) throws IOException {
     try (Stream<Path> modules = Files.walk(checkout, 2)) {
       return modules
-          .filter(module -> Files.exists(module.resolve("pom.xml"))) // not what a move has left
+          // skips folders left over from moved modules
+          .filter(module -> Files.exists(module.resolve("pom.xml")))
           .map(module -> module.resolve(buildFolder + "/classes"))
           .filter(Files::exists)
           .toList();
     }
   }
 
-  /// All classes in these folders, including the internal ones.
+  /// Loads all classes in these folders, including the internal ones.
   static JavaApi of(List<Path> classFolders) throws IOException {
     SortedMap<String, byte[]> all = new TreeMap<>();
     for (Path folder : classFolders) {
@@ -92,17 +94,19 @@ record JavaApi(SortedMap<String, byte[]> classes) {
     return PUBLISHED.matcher(name).matches();
   }
 
-  /// The visible types of the published packages, which is all that a new release records. The
-  /// frozen types are left out, because their new members would join the promise.
+  /// Returns the visible types of the published packages, which are the only types that a new
+  /// release records. The frozen types are left out, because recording them would add their new
+  /// members to the compatibility promise.
   JavaApi published() {
     return select(
         classes.keySet().stream().filter(name -> isPublished(name) && !name.contains("$")).toList(),
         type -> mentionedBy(type).stream().filter(JavaApi::isPublished).toList());
   }
 
-  /// The classes to compare with a release: the published ones, and the frozen ones by name,
-  /// whether or not anything still exposes them. Their supertypes are included, because a member
-  /// may move there, and a new abstract method there breaks a program's subclass.
+  /// Returns the classes to compare with a release: the published types, and the frozen types by
+  /// name, whether or not anything still exposes them. Their supertypes are included, because a
+  /// member may move to a supertype, and a new abstract method in a supertype breaks a program's
+  /// subclass.
   JavaApi comparable(JavaApi frozen) {
     List<String> names = new ArrayList<>(published().classes.keySet());
     names.addAll(frozen.classes.keySet());
@@ -123,13 +127,14 @@ record JavaApi(SortedMap<String, byte[]> classes) {
     return found;
   }
 
-  /// Selects the visible classes among the roots, and those that `next` leads to from them.
+  /// Selects the visible classes among `roots`, and all visible classes that are reachable from
+  /// them through `next`.
   private JavaApi select(List<String> roots, Function<ClassModel, List<String>> next) {
     SortedMap<String, byte[]> selected = new TreeMap<>();
     Deque<String> pending = new ArrayDeque<>(roots);
     while (!pending.isEmpty()) {
       String name = pending.pop();
-      byte[] bytes = classes.get(name); // null: removed, or from a library
+      byte[] bytes = classes.get(name); // null if the class was removed or belongs to a library
       if (bytes != null && !selected.containsKey(name)) {
         ClassModel type = ClassFile.of().parse(bytes);
         if (isVisible(type.flags())) {
@@ -194,7 +199,7 @@ record JavaApi(SortedMap<String, byte[]> classes) {
       for (Map.Entry<String, byte[]> type : classes.entrySet()) {
         var entry = new ZipEntry(type.getKey() + ".class");
         entry.setTimeLocal(
-            LocalDateTime.of(2000, 1, 1, 0, 0)); // the same classes give the same jar
+            LocalDateTime.of(2000, 1, 1, 0, 0)); // a fixed time makes the jar reproducible
         jar.putNextEntry(entry);
         jar.write(type.getValue());
       }

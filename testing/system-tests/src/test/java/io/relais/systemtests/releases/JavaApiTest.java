@@ -95,7 +95,8 @@ class JavaApiTest {
             "java storage.Command$Renumber: CLASS_REMOVED");
   }
 
-  /// A later release has the additions, and this build stands for one that has removed them again.
+  /// Simulates a later release that has the additions. The current build plays the part of a build
+  /// that has removed them again.
   @Test
   void additions_join_the_promise_only_in_the_published_packages(@TempDir Path release)
       throws IOException {

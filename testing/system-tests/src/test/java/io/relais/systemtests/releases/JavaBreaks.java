@@ -26,10 +26,12 @@ import java.util.stream.Collectors;
 import javassist.CtBehavior;
 import javassist.Modifier;
 
-/// Asks japicmp what would keep a program of a release from compiling or linking.
+/// Uses japicmp to find changes that would stop a program written for a release from compiling or
+/// linking.
 final class JavaBreaks {
-  /// Programs only use the first interfaces, so those can get abstract methods. No lambda could
-  /// stand for the others, so their methods can get bodies.
+  /// Changes that cannot break a program. Programs call the `spi` interfaces listed here but do not
+  /// implement them, so these may gain abstract methods. The last two interfaces cannot be
+  /// implemented by a lambda, so their abstract methods may become default methods.
   private static final Pattern HARMLESS =
       Pattern.compile(
           "java spi\\.(Batch|Batch\\$Entry|Client|Source\\$Context) .*: METHOD_ADDED_TO_INTERFACE"
@@ -91,7 +93,8 @@ final class JavaBreaks {
     return breaks;
   }
 
-  /// japicmp also reports constructors that no program can call, and overlooks type arguments.
+  /// Adds the breaking changes of a method or constructor. Corrects two flaws of japicmp: it
+  /// reports constructors that no program can call, and it overlooks changed type arguments.
   private static void add(
       String name,
       JApiBehavior member,

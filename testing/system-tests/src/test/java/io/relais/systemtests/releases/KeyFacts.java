@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The keys of the configuration, from `relais config reference`, which prints the schema that a
-/// node reads its configuration with.
+/// Lists the configuration settings. They are read from `relais config reference`, which prints the
+/// schema that a node uses to read its configuration.
 final class KeyFacts {
   private static final Pattern SECTION = Pattern.compile("## `(.+)`");
   private static final Pattern VARIANT = Pattern.compile("With `type: (.+)`:");
@@ -17,7 +17,7 @@ final class KeyFacts {
   private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
   private static final Set<String> NO_DEFAULT = Set.of("required", "must be given");
 
-  /// Keys of the type text whose description lists the allowed values.
+  /// Settings of type `text` whose description lists the allowed values.
   private static final Pattern LISTED_IN_WORDS =
       Pattern.compile("webhooks\\[]\\.events|bridges\\.NAME\\.protocol");
 
@@ -62,7 +62,8 @@ final class KeyFacts {
     }
   }
 
-  /// Each type of a section has its own keys, and requires its own.
+  /// Records the facts about the setting's section. Each `type` of a section has its own settings
+  /// and its own required settings.
   private static void addToSection(
       String key, String ofType, boolean isRequired, List<String> facts) {
     int dot = key.lastIndexOf('.');

@@ -13,13 +13,15 @@ import java.util.regex.Pattern;
 import org.awaitility.core.ConditionTimeoutException;
 import tools.jackson.databind.JsonNode;
 
-/// The metrics that a node shows to Prometheus, and the names of its figures in the API.
+/// Lists the metrics that a node exposes to Prometheus, and the names of its counters and gauges in
+/// the REST API.
 final class MetricFacts {
   private static final Pattern TYPE = Pattern.compile("# TYPE (\\w+) (\\w+)");
   private static final Pattern SAMPLE = Pattern.compile("(\\w+)\\{(.*)} .*");
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"([^\"]*)\"");
 
-  /// Labels whose values depend on the build, or are the names in [ProbedNode].
+  /// Labels whose values are not recorded, because they depend on the build or are names configured
+  /// in [ProbedNode].
   private static final Set<String> FREE_LABELS =
       Set.of(
           "version",
@@ -35,15 +37,17 @@ final class MetricFacts {
           "plugin",
           "certificate");
 
-  /// The metrics of connectors appear some seconds after the start, and this one last.
+  /// The metric that appears last. Connector metrics do not appear until a few seconds after
+  /// startup.
   private static final String LATEST = "metric relais_bridge_backlog_messages type gauge";
 
-  /// A node leaves out the queues while its store is slow. [TopicFacts] creates this queue.
+  /// A queue metric to wait for, because a node omits queue metrics while its store is slow.
+  /// [TopicFacts] creates this queue.
   private static final String QUEUE = "metric relais_queue_messages label kind value queue";
 
   private MetricFacts() {}
 
-  /// @param keys the facts of [KeyFacts]
+  /// @param keys the facts from [KeyFacts]
   static Set<String> of(ProbedNode node, Set<String> keys) throws IOException {
     Api api = node.api();
     node.openTlsListener();

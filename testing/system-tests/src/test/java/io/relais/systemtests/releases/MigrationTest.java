@@ -24,12 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The first start on a directory of store format 1 is interrupted, at one point after the other.
+/// Interrupts the migration that runs at the first start on a data directory of store format 1, at
+/// one point after another.
 @Tag("faults")
 class MigrationTest {
   private static final Sample SAMPLE = new Sample("5b12257", Sample.Kind.NODE);
 
-  /// 1 tries every write and every sync.
+  /// The number of writes or syncs between interruption points. With 1, every write and every sync
+  /// is tested.
   private static final int STEP = Integer.getInteger("relais.chaos.step", 5);
 
   private final Random random = new Random(Long.getLong("relais.seed", 1));
@@ -67,7 +69,7 @@ class MigrationTest {
     assertThat(passes).as("writes of a migration").isGreaterThan(10);
   }
 
-  /// No sync lies between these steps, so the other tests do not stop there.
+  /// There is no sync between these steps, so the other tests do not interrupt the migration here.
   @ParameterizedTest
   @ValueSource(strings = {"state/CURRENT", "state"})
   void a_kill_while_the_old_tables_are_deleted_loses_nothing(String deleted, @TempDir Path other)
@@ -105,9 +107,10 @@ class MigrationTest {
     assertThat(Contents.files(data)).isEqualTo(before);
   }
 
-  /// Starts a node on the sample, with a fault after some calls to the disk.
+  /// Starts a node on the sample, and injects a fault after `passes` disk operations.
   ///
-  /// @return the node, which has ended; null if the migration was over before the fault
+  /// @return the node's process, which has exited, or null if the migration finished before the
+  ///   fault
   private @Nullable ServerProcess interrupted(IntConsumer fault, int passes) throws IOException {
     DataDirectory.delete(data);
     SAMPLE.unpack(disk.watched());

@@ -20,17 +20,19 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A node of any build, with one of everything that has metrics or topics of its own.
+/// A node of any build, configured with one instance of every feature that has its own metrics or
+/// topics.
 ///
-/// Owner: the test's thread.
+/// Owner: the test thread.
 final class ProbedNode implements AutoCloseable {
   /// How long to wait for something before it counts as missing.
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /// The name of the alarm of [#raiseAlarm].
+  /// The name of the alarm that [#raiseAlarm] raises.
   static final String ALARM = "certificate-expires";
 
-  /// One section a line. `DEAD` is an address where nobody listens.
+  /// The configuration, one section per line. `DEAD` is a placeholder for an address where nothing
+  /// listens.
   private static final String SECTIONS =
       """
       mqtt: {sys-interval: 1s}
@@ -47,10 +49,10 @@ final class ProbedNode implements AutoCloseable {
   final Path directory;
   final int port = ServerProcess.freePort();
 
-  /// A listener that refuses anonymous clients.
+  /// The port of a listener that refuses anonymous clients.
   final int guardedPort = ServerProcess.freePort();
 
-  /// The listener of the tenant `probe`, if [#hasTenant].
+  /// The port of the listener for the tenant `probe`, which exists only if [#hasTenant] is true.
   private final int tenantPort = ServerProcess.freePort();
 
   final int apiPort = ServerProcess.freePort();
@@ -60,7 +62,10 @@ final class ProbedNode implements AutoCloseable {
   private @Nullable Api api;
   private @Nullable Certificates certificates;
 
-  /// @param keys the facts of [KeyFacts]. Sections that the build does not have are left out
+  /// Starts a standalone node.
+  ///
+  /// @param keys the facts from [KeyFacts], used to omit the sections that the build does not
+  ///   support
   static ProbedNode single(Build build, Path directory, Set<String> keys, int deadPort)
       throws IOException {
     return new ProbedNode(
@@ -73,10 +78,10 @@ final class ProbedNode implements AutoCloseable {
             .toList());
   }
 
-  /// The only member of a cluster. No client connects to it, so it also has the permission source,
-  /// which would refuse the probes of topics.
+  /// Starts the only member of a cluster. No client connects to this node, so it is also given the
+  /// authorization source, which would deny the topic probes.
   ///
-  /// @param keys the facts of [KeyFacts]
+  /// @param keys the facts from [KeyFacts]
   static ProbedNode clustered(Build build, Path directory, Set<String> keys, int deadPort)
       throws IOException {
     String address = "\"127.0.0.1:" + ServerProcess.freePort() + "\"";
@@ -120,7 +125,7 @@ final class ProbedNode implements AutoCloseable {
     Files.writeString(directory.resolve("relais.yaml"), baseConfig + String.join("\n", sections));
   }
 
-  /// Waits until the node is ready.
+  /// Waits until the node is ready, and returns a client for its REST API.
   Api api() {
     if (api == null) {
       process.awaitReady();
@@ -146,7 +151,8 @@ final class ProbedNode implements AutoCloseable {
     return client;
   }
 
-  /// Opens a listener whose certificate expires soon. No other alarm comes and goes in a second.
+  /// Opens a listener whose certificate expires soon. No other alarm can be raised and cleared
+  /// within a second.
   void raiseAlarm() throws IOException {
     openTlsListener();
   }
@@ -168,7 +174,7 @@ final class ProbedNode implements AutoCloseable {
 
   /// Sends SIGTERM.
   ///
-  /// @return the exit code; null: it had to be killed
+  /// @return the exit code, or null if the process had to be killed
   @Nullable Integer terminate() {
     return process.terminate();
   }

@@ -12,10 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
-/// The routes, from the OpenAPI document that a node serves. Fields are named by their place in the
-/// body, like `$.items[].id`, because no program sees the name of a schema.
+/// Lists the REST routes from the OpenAPI document that a node serves. Fields are named by their
+/// path in the body, like `$.items[].id`, because programs never see the name of a schema.
 ///
-/// Owner: one listing.
+/// Owner: the single listing that creates this object.
 final class RouteFacts {
   private static final List<String> OUTSIDE_THE_DOCUMENT =
       List.of("/metrics", "/health/live", "/health/ready");
@@ -30,7 +30,8 @@ final class RouteFacts {
   private final JsonNode document;
   private final List<String> facts = new ArrayList<>();
 
-  /// The schemas above the current one. A schema can contain itself.
+  /// The schemas that enclose the current one. Prevents endless recursion, because a schema can
+  /// contain itself.
   private final Set<String> entered = new HashSet<>();
 
   private RouteFacts(JsonNode document) {

@@ -17,15 +17,16 @@ import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import tools.jackson.databind.JsonNode;
 
-/// What a release stored on one node or on three, and what its API said about that. [SampleWriter]
-/// makes the files.
+/// The data that a release stored on one node or on three, and its API responses for that data.
+/// [SampleWriter] creates the files.
 ///
-/// @param release its commit
+/// @param release the commit of the release
 record Sample(String release, Kind kind) {
   enum Kind {
     /// The directory of a killed node.
     NODE,
-    /// A backup of a running node. It empties the write-ahead log, so it is a sample of its own.
+    /// A backup of a running node. Taking a backup empties the write-ahead log, so the backup is a
+    /// separate sample.
     BACKUP,
     /// The directories of three killed nodes.
     CLUSTER
@@ -76,12 +77,14 @@ record Sample(String release, Kind kind) {
     return all.toArray(String[]::new);
   }
 
-  /// Only a backup of a release that encrypts secrets has this file.
+  /// Returns the passphrase file, which exists only for the backup of a release that encrypts
+  /// secrets.
   Path passphraseFile() {
     return folder().resolve("passphrase.txt");
   }
 
-  /// An export lacks the key for the secrets, so an operator copies it after an import.
+  /// Copies the key that encrypts secrets into `data`. An export does not contain this key, so an
+  /// operator copies it after an import.
   void copySecretKey(Path data) throws IOException {
     try (FileSystem zip = FileSystems.newFileSystem(directories())) {
       Path key = zip.getPath("/n1", DataDirectory.SECRET_KEY);
@@ -100,12 +103,13 @@ record Sample(String release, Kind kind) {
     }
   }
 
-  /// What the release exported from this data. A cluster has none.
+  /// Returns the file that the release exported from this data. A cluster sample has no export.
   Path export() {
     return folder().resolve("export.jsonl");
   }
 
-  /// The API keys, the declaration, and the answer to each path.
+  /// Returns the file with the API keys, the declaration and the recorded response for each API
+  /// path.
   Path answersFile() {
     return folder().resolve("answers.json");
   }
@@ -118,7 +122,7 @@ record Sample(String release, Kind kind) {
     return kind == Kind.CLUSTER ? new String[] {"n1", "n2", "n3"} : new String[] {"n1"};
   }
 
-  /// Starts the nodes on the data directories in the home of a cluster.
+  /// Starts the nodes on the data directories in the cluster's home folder.
   void start(ProcessCluster cluster) {
     cluster.start(kind == Kind.CLUSTER ? List.of(MEMBERS) : List.of(), names());
   }

@@ -26,8 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Lets the build of a release write its [Sample]. No suite runs this class, only
-/// `testing/system-tests/record-release`. Whatever can expire does so in a hundred years.
+/// Runs the build of a release to write its [Sample]. No test suite runs this class; only
+/// `testing/system-tests/record-release` does. All data that can expire is set to expire in a
+/// hundred years.
 class SampleWriter {
   private static final String RELEASE = System.getProperty("relais.release", "");
   private static final Path LAUNCHER = Path.of(System.getProperty("relais.checkout", ""), "relais");
@@ -64,8 +65,8 @@ class SampleWriter {
     }
   }
 
-  /// The restart leaves one part of the data in sorted files or a checkpoint, and the other in the
-  /// log.
+  /// Writes one sample. The nodes are restarted partway through, so that part of the data is in SST
+  /// files or a checkpoint, and the rest is in the log.
   ///
   /// @return the OpenAPI document of the release
   private String write(Sample sample) throws IOException {
@@ -148,7 +149,8 @@ class SampleWriter {
             "store", "backup", sample.backup().toString(), "--url", cluster.url("n1")));
   }
 
-  /// Nodes make one at an entry of the log, every few minutes.
+  /// Waits until the node has a checkpoint. Nodes create one every few minutes, but only at a log
+  /// entry, so this method keeps connecting a client.
   private void awaitCheckpoint(String node) {
     File checkpoints = cluster.home().resolve(node).resolve("checkpoints").toFile();
     await("a checkpoint of " + node)
@@ -185,9 +187,9 @@ class SampleWriter {
     Stream.of(sample.names()).forEach(node -> awaitResponse(cluster.api(node), POINTS, ",12"));
   }
 
-  /// A board, a channel, a republishing rule and a Sparkplug birth.
+  /// Creates a board, a channel, a republishing rule and a Sparkplug birth message.
   ///
-  /// @return the paths that show them
+  /// @return the API paths that return this data
   private List<String> leaveHome(Clients clients) {
     Api api = cluster.api("n1");
     api.put(
@@ -203,11 +205,12 @@ class SampleWriter {
     return List.of("/boards", "/channels", "/retained?filter=$sparkplug/%23");
   }
 
-  /// What came with cluster format 4: a declaration with tenants and a secret, the data of those
-  /// tenants, discovered devices, the creator of an API key, and the time of the last backup.
+  /// Writes the data that was introduced with cluster format 4: a declaration with tenants and a
+  /// secret, the data of those tenants, discovered devices, the creator of an API key, and the time
+  /// of the last backup.
   ///
-  /// @param recorded gets what [StoredDataTest] needs to use this data
-  /// @return the paths that show it
+  /// @param recorded receives the values that [StoredDataTest] needs to use this data
+  /// @return the API paths that return this data
   private List<String> leaveFormat4(Sample sample, ObjectNode recorded) {
     Api api = cluster.api("n1");
     recorded.set("declaration", DeclaredData.write(api));
@@ -229,7 +232,8 @@ class SampleWriter {
     return List.of("/tenants", "/declaration", DeviceData.SETTINGS);
   }
 
-  /// The recorded usage of the tenants must not count a connection that is closing.
+  /// Waits until no tenant has a connection, because the recorded tenant usage must not count a
+  /// connection that is still closing.
   private void awaitTenantsOffline() {
     await("no tenant has a connection")
         .atMost(TIMEOUT)
@@ -249,7 +253,9 @@ class SampleWriter {
         () -> assertThat(api.get("/api/v1" + path).is(200).body()).contains(text));
   }
 
-  /// @return an API key
+  /// Creates a user, an account, bans, API keys, rules and settings through the REST API.
+  ///
+  /// @return an API key with the `administrator` role
   private static String administer(Api api) {
     create(api, "users", "'username': 'ann', 'password': 'a password of ann', 'groups': ['staff']");
     create(
@@ -268,7 +274,7 @@ class SampleWriter {
          {'effect': 'allow', 'action': 'all', 'filter': '#'}]
         """;
     api.put("/api/v1/authorization/rules", json(rules)).is(204);
-    // Not every release lets the API set headers.
+    // Not every release allows webhook headers to be set through the API.
     String hook =
         "'webhooks': [{'name': 'pager', 'url': 'http://127.0.0.1:1', 'events': ['client.unsubscribed']%s}]";
     if (patch(api, hook.formatted(", 'headers': [{'name': 'X-Key', 'value': 'abc'}]")).status()

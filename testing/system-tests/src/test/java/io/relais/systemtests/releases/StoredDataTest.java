@@ -23,11 +23,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
-/// Nodes of this build give back everything that each release has stored.
+/// Checks that nodes of this build can read all the data that each earlier release stored.
 class StoredDataTest {
   private static final String SAMPLES = "io.relais.systemtests.releases.Sample#";
 
-  /// Fields of answers that depend on the moment.
+  /// Response fields that are not compared, because their values depend on when the request is
+  /// made.
   private static final Set<String> PASSING = Set.of("node", "connected", "upTo");
 
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
@@ -78,7 +79,7 @@ class StoredDataTest {
     givesEverythingBack(sample, true);
   }
 
-  /// All samples of clusters have the same ports, so only this class may start them.
+  /// All cluster samples use the same ports, so only this class may start them.
   @Test
   @Tag("cluster")
   void a_node_with_an_empty_disk_gets_the_old_defaults_from_its_cluster() throws IOException {
@@ -94,7 +95,9 @@ class StoredDataTest {
         .containsExactly("mqtt-5", "mqtt-5", "mqtt-5");
   }
 
-  /// @param isDirectory then it has a history, and gets a process that is killed again
+  /// @param isDirectory whether the data is an unpacked data directory rather than a restore or an
+  ///   import; if so, it includes the history, and the nodes run as processes that are killed again
+  ///   at the end
   private void givesEverythingBack(Sample sample, boolean isDirectory) throws IOException {
     if (!isDirectory) {
       cluster.embed();
@@ -165,7 +168,8 @@ class StoredDataTest {
         .untilAsserted(() -> assertContains(api.whole("/api/v1" + path).content(), recorded, path));
   }
 
-  /// Objects may have gained fields. The audit log gains entries, at its front.
+  /// Asserts that `now` contains all of the recorded JSON. Objects may have additional fields, and
+  /// the audit log may have new entries at its front.
   private static void assertContains(JsonNode now, JsonNode recorded, String where) {
     if (recorded.isObject()) {
       for (Map.Entry<String, JsonNode> field : recorded.properties()) {

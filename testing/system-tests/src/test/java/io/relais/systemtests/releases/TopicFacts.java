@@ -16,10 +16,10 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 
-/// The topics with a meaning, from what a node does with them. A probe that fails leaves its fact
-/// out.
+/// Lists the topics with a special meaning by probing how a node handles them. If a probe fails,
+/// its fact is omitted.
 ///
-/// Owner: one listing.
+/// Owner: the single listing that creates this object.
 final class TopicFacts {
   private static final int SMALL_PACKET_BYTES = 100;
 
@@ -57,7 +57,7 @@ final class TopicFacts {
     probeReplay("OFFSET", "0");
   }
 
-  /// How a client without a tenant sees the topics of a tenant.
+  /// Probes how a client without a tenant sees the topics of a tenant.
   private void probeTenant() throws IOException {
     MqttSocket tenant = node.connectAsTenant("device");
     MqttSocket outsider = subscriber().subscribe("probe/#", 0).subscribe("$tenant/probe/$own", 0);
@@ -102,7 +102,7 @@ final class TopicFacts {
     return "0x%02X".formatted(reason.code());
   }
 
-  /// Causes each event once. `$SYS` comes by itself.
+  /// Triggers each `$events` event once. The `$SYS` topics are published without a trigger.
   private void probeReports() throws IOException {
     MqttSocket watcher = node.connect("watcher", options -> options);
     watcher.subscribe(Properties.NONE, subscription("$events/#", 0), subscription("$SYS/#", 0));
@@ -122,7 +122,7 @@ final class TopicFacts {
     watch(watcher, "$events/alarm/cleared");
   }
 
-  /// Notes all messages until one with this topic has come.
+  /// Records all messages until a message with the topic `last` has arrived.
   private void watch(MqttSocket watcher, String last) {
     Instant end = Instant.now().plus(ProbedNode.TIMEOUT);
     while (!facts.contains("topic " + last) && Instant.now().isBefore(end)) {
@@ -136,7 +136,7 @@ final class TopicFacts {
 
   private void note(Packet.Publish message) {
     if (message.topic().startsWith("$events/alarm/") && !text(message).contains(ProbedNode.ALARM)) {
-      return; // a busy machine raises others
+      return; // a busy machine raises other alarms
     }
     String subject = "topic " + message.topic();
     facts.add(subject);

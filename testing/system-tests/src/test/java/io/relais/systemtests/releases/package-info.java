@@ -1,4 +1,4 @@
-/// What earlier releases stored and offered, which must keep working.
+/// Tests that the data stored and the interfaces offered by earlier releases keep working.
 @NullMarked
 package io.relais.systemtests.releases;
 

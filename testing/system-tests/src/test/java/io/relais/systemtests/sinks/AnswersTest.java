@@ -31,8 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// How sinks treat the answers of a server. A stub plays an HTTP service, and InfluxDB 2 and 3 as
-/// their documentation describes them.
+/// Tests how sinks handle a server's responses. A stub simulates an HTTP service, and InfluxDB 2
+/// and 3 as their documentation describes them.
 class AnswersTest {
   private static final String TOKEN = "hunter2";
 

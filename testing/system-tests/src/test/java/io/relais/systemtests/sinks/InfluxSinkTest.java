@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// The sink against a real InfluxDB 1.
+/// Tests the InfluxDB sink against a real InfluxDB 1.
 @Tag("servers")
 class InfluxSinkTest {
   private static final String DATABASE = "the \"plant\" & more";

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The sink against a real PostgreSQL.
+/// Tests the PostgreSQL sink against a real PostgreSQL.
 @Tag("servers")
 class PostgresSinkTest {
   private static PostgresProcess postgres;
@@ -48,7 +48,7 @@ class PostgresSinkTest {
     postgres.close();
   }
 
-  /// @param more further keys, which can replace the others
+  /// @param more additional settings, which can override the defaults
   private static Sink.Settings destination(String schema, String password, String... more) {
     var keys =
         Stream.of(
@@ -185,7 +185,8 @@ class PostgresSinkTest {
     assertThat(postgres.query("SELECT count(*) FROM orders")).containsExactly("3");
   }
 
-  /// Debian has no TimescaleDB, so a function with its parameters stands in for it.
+  /// Debian has no TimescaleDB package, so a stub `create_hypertable` function with the same
+  /// parameters replaces it.
   @Test
   void a_new_table_becomes_a_hypertable_if_the_extension_is_there() throws Exception {
     postgres.query(

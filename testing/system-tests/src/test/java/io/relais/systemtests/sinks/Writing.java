@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Writes batches to a sink, and remembers what it rejects.
+/// Writes batches to a sink, and records the number of rejected points and the last reason.
 final class Writing implements AutoCloseable {
   static final long TIME = 1_750_000_000_000_000_000L;
   static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -34,12 +34,13 @@ final class Writing implements AutoCloseable {
     return new Point(TIME + nanos, new TreeMap<>(tags), List.of(fields));
   }
 
-  /// Points that are a nanosecond apart, with the field `n` counting from 0.
+  /// Returns points that are one nanosecond apart, with the field `n` counting up from 0.
   static List<Point> numbered(String device, int count) {
     return IntStream.range(0, count).mapToObj(i -> point(i, device, Field.of("n", i))).toList();
   }
 
-  /// All texts of one to three characters that have a meaning in line protocol, SQL or JSON.
+  /// Returns all strings of one to three characters from a set of characters that are special in
+  /// line protocol, SQL or JSON.
   static List<String> hostileTexts() {
     List<String> parts = List.of("", "a", "\\", "\"", "'", ",", "=", " ", "\n", "\0", "?", "😀");
     return parts.stream()
@@ -67,9 +68,9 @@ final class Writing implements AutoCloseable {
     sink.close();
   }
 
-  /// A sink as the configuration describes it.
+  /// Returns the sink settings as loaded by the configuration loader.
   ///
-  /// @param keys each `key=value`
+  /// @param keys the sink's settings, each as `key=value`
   static Sink.Settings configured(Duration timeout, String... keys) {
     List<String> set =
         Stream.concat(Stream.of(keys), Stream.of("timeout=" + timeout.toMillis() + "ms"))

@@ -1,4 +1,4 @@
-/// Sinks against real databases and stub servers, without a broker.
+/// Tests of sinks against real databases and stub servers, without a broker.
 @NullMarked
 package io.relais.systemtests.sinks;
 

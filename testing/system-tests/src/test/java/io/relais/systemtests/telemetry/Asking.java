@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import tools.jackson.databind.JsonNode;
 
-/// What the tests of telemetry ask the API.
+/// Helpers that the telemetry tests use to query the REST API.
 public final class Asking {
   private Asking() {}
 
@@ -25,7 +25,7 @@ public final class Asking {
     await().pollInSameThread().atMost(ProcessCluster.TIMEOUT).untilAsserted(assertion);
   }
 
-  /// The rows as JSON, with single quotation marks.
+  /// Runs an SQL query on the history, and returns the rows as JSON with single quotation marks.
   public static String sql(Api api, String sql) {
     return api.post("/api/v1/history/sql", Json.MAPPER.writeValueAsString(Map.of("sql", sql)))
         .is(200)
@@ -34,7 +34,7 @@ public final class Asking {
         .replace('"', '\'');
   }
 
-  /// Each active alarm as its name and subject.
+  /// Returns the name and subject of each active alarm.
   public static List<String> alarms(Api api) {
     return api.get("/api/v1/alarms")
         .is(200)
@@ -45,12 +45,13 @@ public final class Asking {
         .toList();
   }
 
-  /// @param definition JSON with single quotation marks
+  /// @param definition the rule as JSON with single quotation marks
   static void rule(Api api, String name, String definition) {
     api.put("/api/v1/rules/" + name, Api.json(definition)).is(204);
   }
 
-  /// The state of a rule, when its destinations have all that was acknowledged.
+  /// Waits until the rule's destinations have received all acknowledged messages, and returns the
+  /// rule's state.
   static JsonNode settled(Api api, String rule) {
     return await()
         .pollDelay(Duration.ZERO)
@@ -75,7 +76,8 @@ public final class Asking {
         .expectAck(PacketType.PUBACK, 1);
   }
 
-  /// The next messages, each as its topic and payload, with single quotation marks.
+  /// Receives the next `count` messages, and returns each as its topic and payload, with single
+  /// instead of double quotation marks.
   static List<String> next(MqttSocket client, int count) {
     return Stream.generate(client::receive)
         .limit(count)

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Keeps the history of more devices than the configuration could hold.
+/// Records the history of more devices than the configuration could hold.
 class DeviceHistoryTest {
   private static final int DEVICES = 110;
 

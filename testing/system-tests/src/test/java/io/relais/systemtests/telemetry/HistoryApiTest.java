@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// From a PUBLISH to the answers of the API, on one node.
+/// Tests the path from a PUBLISH to the responses of the history API, on one node.
 class HistoryApiTest {
   private static final String RULE = "telemetry.rules.plant.filter=plant/{site}/{machine}";
 

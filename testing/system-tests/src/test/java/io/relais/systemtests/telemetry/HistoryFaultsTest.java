@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Real processes that are killed, lose their power, or fill their disk while they record.
+/// Tests real processes that are killed, lose power or fill their disk while they record history.
 @Tag("faults")
 class HistoryFaultsTest {
   private static final String RULE = "telemetry.rules.plant.filter=plant/{kind}";
@@ -35,7 +35,8 @@ class HistoryFaultsTest {
   private final BitSet acknowledged = new BitSet();
   private int next;
 
-  /// Sends numbers at QoS 1, and others at QoS 0 between them. No number is sent twice.
+  /// Sends numbers at QoS 1, interleaved with QoS 0 messages on another topic. No number is sent
+  /// twice on a topic.
   private void send(MqttSocket client) {
     for (int i = 1; i <= WINDOW; i++) {
       client
@@ -119,12 +120,14 @@ class HistoryFaultsTest {
     nodes.startAlone("n", disk.environment(), RULE, data);
     publish(nodes.connect("n", "device", options -> options));
     hasEachPointOnce("n");
-    assertThat(nodes.node("n").process().terminate()).isZero(); // its checkpoint deletes the log
+    // the checkpoint at shutdown deletes the log
+    assertThat(nodes.node("n").process().terminate()).isZero();
 
     nodes.startAlone("n", disk.environment(), RULE, data);
     MqttSocket client = nodes.connect("n", "device", options -> options);
     Api api = nodes.api("n");
-    // Each round syncs the history's previous offset. An export would also sync its folder.
+    // Each round syncs the history's previous offset. Use a query here, because an export would
+    // also sync the history's folder.
     for (int round = 0; round < 3; round++) {
       publish(client);
       soon(

@@ -38,7 +38,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Meters, local days and spreadsheets.
+/// Tests the history features for home use: meter readings, days in a local time zone, and
+/// spreadsheet import and export.
 class HomeHistoryTest {
   @RegisterExtension
   private static final EmbeddedRelais RELAIS =

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// Shows that the API, `relais ctl` and the store fit the history, whose own tests cover the years.
+/// Checks that the REST API, `relais ctl` and the store work together with the history. Long time
+/// spans are covered by the history's own tests.
 class LastingHistoryTest {
   private static final String COUNT = "SELECT count(*) FROM meter";
   private static final String READINGS =
@@ -116,7 +117,7 @@ class LastingHistoryTest {
           api,
           "meter",
           "{'filter': 'meter', 'retentionSeconds': 86400, 'summaryRetentionSeconds': 3000000000}");
-      var steady = new StringBuilder("time,kwh\n"); // 6 kW
+      var steady = new StringBuilder("time,kwh\n"); // a constant load of 6 kW
       for (int minute = 0; minute < 90; minute++) {
         steady.append(
             "2026-01-31T%02d:%02d:00Z,%s\n".formatted(minute / 60, minute % 60, minute / 10.0));

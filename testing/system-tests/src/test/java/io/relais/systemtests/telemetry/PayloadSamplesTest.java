@@ -33,8 +33,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Stores the samples of `payloads.jsonl`, which are written after what real devices send. Their
-/// right rows are model-labelled. A sample of the class `option` needs more than its own rule says.
+/// Stores the samples in `payloads.jsonl`, which are modelled on what real devices send. Their
+/// expected rows are model-labelled. A sample of the class `option` needs more options than its own
+/// rule sets.
 @Tag("servers")
 class PayloadSamplesTest {
   @RegisterExtension
@@ -43,8 +44,9 @@ class PayloadSamplesTest {
 
   @AutoClose private static final Api API = Api.ready(RELAIS.api());
 
-  /// These expect the columns of their own rule. The proposal has other names, maps a state, or
-  /// takes no time.
+  /// The rows that the proposed rule gives for samples whose expected rows assume the columns of
+  /// their own rule. For these samples, the proposed rule uses other names, maps a state, or reads
+  /// no timestamp.
   private static final Map<String, String> PROPOSED_ROWS =
       Map.of(
           "tasmota-power-plain",

@@ -25,15 +25,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What rules remember in the store: how far they have republished, and the births of Sparkplug.
+/// Tests the state that data rules keep in the store: their republishing position and the Sparkplug
+/// birth messages.
 @Tag("faults")
 class RuleFaultsTest {
-  /// From sparkplug-payload 1.0.3. The alias 1 is the Int32 `level`, and 2 the UInt32 `count`.
+  /// A birth message encoded with sparkplug-payload 1.0.3. Alias 1 is the Int32 metric `level`, and
+  /// alias 2 is the UInt32 metric `count`.
   static final String BIRTH = "Eg0KBWxldmVsEAEgA1ABEg0KBWNvdW50EAIgB1gCGAA=";
 
   static final String SWAPPED_BIRTH = "Eg0KBWxldmVsEAIgA1ABEg0KBWNvdW50EAEgB1gCGAA=";
 
-  /// Only the alias 1, with the bits of -12.
+  /// A data message with only alias 1, whose value has the bit pattern of -12.
   static final String DATA = "EggQAVD0////DxgB";
 
   private static final String[] ALL = {"n1", "n2", "n3"};
@@ -44,7 +46,8 @@ class RuleFaultsTest {
   @Test
   void killed_leaders_neither_lose_nor_double_a_message_nor_forget_a_birth() {
     nodes.create(ALL);
-    // The expression is slow, so that the leader dies in the middle of its backlog.
+    // The expression is slow, so that the leader is killed while it is still processing its
+    // backlog.
     soon(
         () ->
             rule(

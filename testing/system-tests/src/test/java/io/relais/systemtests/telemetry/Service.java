@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import tools.jackson.databind.JsonNode;
 
-/// An HTTP service that remembers what it has accepted.
+/// A fake HTTP service that records the request bodies that it accepts.
 public final class Service implements AutoCloseable {
   public final List<String> bodies = new CopyOnWriteArrayList<>();
   public volatile int status = 204;
@@ -26,7 +26,7 @@ public final class Service implements AutoCloseable {
     return server.url();
   }
 
-  /// The numbers in the field `value` of all points.
+  /// Returns the numbers in the `value` field of all received points.
   List<Integer> values() {
     return bodies.stream()
         .flatMap(body -> Json.MAPPER.readTree(body).findValues("value").stream())

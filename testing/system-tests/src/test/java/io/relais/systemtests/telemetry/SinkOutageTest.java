@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/// From MQTT to real databases that fail.
+/// Tests the path from MQTT to real databases while those databases fail.
 @Tag("servers")
 class SinkOutageTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);

@@ -33,8 +33,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
-/// The features that an operator sets up for a tenant, each with two tenants that use the same
-/// client IDs and topics. The tests share one node, so each has its own topics.
+/// Tests the features that an operator sets up for a tenant. Each test uses two tenants with the
+/// same client IDs and topics. The tests share one node, so each test has its own topics.
 class TenantFeaturesTest {
   // The index of each listener.
   private static final int ACME = 0;

@@ -77,7 +77,8 @@ public final class WindowsFiles extends FileSystemProvider {
         : path;
   }
 
-  /// Windows flushes only a file that is open for writing, and Java hides the error otherwise.
+  /// Whether the file was ever opened for writing. Windows can flush a file only if it is open for
+  /// writing, and Java hides the error if it is not.
   boolean wasOpenedForWriting(Path file) {
     return openedForWriting.contains(unwrap(file));
   }
@@ -111,7 +112,8 @@ public final class WindowsFiles extends FileSystemProvider {
   }
 
   private void requireReadable(Path file) throws IOException {
-    // DuckDB deletes its log when it closes the database.
+    // DuckDB deletes its WAL file when it closes the database, so an existing WAL file means that
+    // the database is open.
     if (file.toString().endsWith(".duckdb")
         && Files.exists(file.resolveSibling(file.getFileName() + ".wal"))) {
       throw new FileSystemException(file.toString(), null, "It is used by another process");

@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Starts, backs up, restarts and restores embedded brokers in its working directory. It needs a
-/// JVM of its own, because the default file system cannot change after the start.
+/// Starts, backs up, restarts and restores embedded brokers in the working directory. This program
+/// needs its own JVM, because the default file system cannot be changed after the JVM has started.
 final class WindowsProgram {
   static final String FINISHED = "All steps have passed";
 
@@ -65,7 +65,8 @@ final class WindowsProgram {
     System.out.println(FINISHED);
   }
 
-  /// Does what `RelaisBuilder` does. Its shaded jar cannot be on the class path of these tests.
+  /// Starts a node the way `RelaisBuilder` does. `RelaisBuilder` itself is in a shaded jar, which
+  /// cannot be on the class path of these tests.
   private static Node start(String... settings) throws IOException {
     List<String> all = new ArrayList<>(List.of(settings));
     all.add("admin.password=" + PASSWORD);

@@ -1,4 +1,4 @@
-/// An embedded broker on an imitation of the Windows file system.
+/// Tests of an embedded broker on a simulated Windows file system.
 @NullMarked
 package io.relais.systemtests.windows;
 

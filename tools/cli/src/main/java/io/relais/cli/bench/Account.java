@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// What one receiver got: a flow for each publisher. The receiver is a subscriber, or all members
-/// of a shared group together.
+/// Tracks the messages that one receiver got, with one [Flow] per publisher. A receiver is either a
+/// subscriber or all members of a shared group together.
 ///
-/// Owner: the loop of the receiver; members of a group are all on one.
+/// Owner: the receiver's loop. All members of a group are on the same loop.
 final class Account {
-  /// Publishers of foreign runs that are told apart, at most.
+  /// The maximum number of publishers from other runs that are tracked.
   private static final int UNKNOWN_MAX = 100_000;
 
   private record Origin(int run, int publisher) {}
@@ -27,12 +27,14 @@ final class Account {
     this.schedule = schedule;
   }
 
-  /// Of a receiver who gets all that these publishers of this run send.
+  /// Creates the account of a receiver that should get all messages from a range of this run's
+  /// publishers.
   static Account of(int firstPublisher, int publishers, Schedule schedule) {
     return new Account(firstPublisher, publishers, schedule);
   }
 
-  /// Of a receiver who knows nothing of who sends: each flow begins with what comes first.
+  /// Creates the account of a receiver that does not know the publishers. Each flow starts at the
+  /// first message that arrives.
   static Account open() {
     return new Account(0, 0, null);
   }
@@ -41,7 +43,8 @@ final class Account {
     return schedule == null;
   }
 
-  /// Null if nothing of this publisher should have come here.
+  /// Returns the flow that a message belongs to, or null if this receiver should not have got the
+  /// message or cannot track more publishers.
   @Nullable Flow flow(int run, int publisher, long sequence) {
     if (schedule == null) {
       Origin origin = new Origin(run, publisher);
@@ -72,7 +75,7 @@ final class Account {
     return flows.length;
   }
 
-  /// @param sent by publisher, those that count
+  /// @param sent the number of measured messages sent, indexed by publisher
   long expected(long[] sent) {
     return isOpen()
         ? unknown.values().stream().mapToLong(flow -> flow.distinct() + flow.gaps()).sum()

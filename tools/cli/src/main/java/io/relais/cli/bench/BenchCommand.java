@@ -37,7 +37,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// `relais bench`.
 ///
-/// Owner: the main thread; the hook for signals only stops the trial and waits for its report.
+/// Owner: the main thread. The shutdown hook only stops the trial and waits for its report.
 @Command(
     name = "bench",
     sortOptions = false,
@@ -75,12 +75,12 @@ public final class BenchCommand implements Callable<Integer> {
   private static final long MESSAGES_RATE = 1_000;
   private static final long CONNECTIONS_RATE = 100;
 
-  /// Files, jars, pipes: what a process has open besides its connections.
+  /// The file descriptors reserved for everything other than connections: files, jars and pipes.
   private static final int OTHER_DESCRIPTORS = 100;
 
   private static final long REPORT_SECONDS_MAX = 10;
 
-  /// A host with a port or without, or an IPv6 address without brackets.
+  /// Matches a host with an optional port, or an IPv6 address without brackets.
   private static final Pattern HOST =
       Pattern.compile("(\\[[^\\]]+\\]|[^:]+)(?::(\\d{1,5}))?|([^\\[]*:.*:.*)");
 
@@ -254,13 +254,15 @@ public final class BenchCommand implements Callable<Integer> {
     }
   }
 
-  @SuppressWarnings("SystemConsoleNull") // a Java without a terminal may still have no console
+  // without a terminal, `System.console()` may still return null
+  @SuppressWarnings("SystemConsoleNull")
   private static boolean onTerminal() {
     var console = System.console();
     return console != null && console.isTerminal();
   }
 
-  /// The process then ends with 130, as signals have it.
+  /// Stops the trial and waits for its report. The process then exits with code 130, as usual after
+  /// Ctrl-C.
   private static void endBySignal(Trial trial, CountDownLatch reported) {
     trial.stop();
     try {

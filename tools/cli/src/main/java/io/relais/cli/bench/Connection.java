@@ -26,14 +26,15 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One connection, from the socket to DISCONNECT. What is written gathers in one buffer, which goes
-/// to the socket at the end of a turn; this owns it until then.
+/// One MQTT connection, from opening the socket to DISCONNECT. Output is collected in one buffer,
+/// which is written to the socket at the end of a turn. The connection owns the buffer until then.
 ///
 /// Owner: the loop.
 final class Connection extends ChannelInboundHandlerAdapter {
-  /// What a connection is for. [#onDown] comes exactly once, whatever happened.
+  /// The client that uses a connection and receives its events. [#onDown] is always called exactly
+  /// once.
   interface Peer {
-    /// The server said yes.
+    /// Called when the server has accepted the connection.
     void onUp(Packet.Connack connack);
 
     void onPublish(PublishView publish);
@@ -42,17 +43,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     void onSuback(Packet.Suback suback);
 
-    /// There is room to write again.
+    /// Called when the connection is writable again.
     void onRoom();
 
-    /// The connection is no more.
+    /// Called when the connection has closed or could not be opened.
     ///
-    /// @param wasUp whether the server had said yes
-    /// @param cause null if [#leave] asked for it
+    /// @param wasUp whether the server had accepted the connection
+    /// @param cause the reason, or null if [#leave] closed the connection
     void onDown(boolean wasUp, @Nullable String cause);
   }
 
-  /// A due time for connections that are not counted.
+  /// The due time to pass for a connection whose connect time is not measured.
   static final long NOT_TIMED = -1;
 
   private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
@@ -87,7 +88,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     this.peer = peer;
   }
 
-  /// @param dueNanos when it was to be opened, from which its time counts, or [#NOT_TIMED]
+  /// @param dueNanos the scheduled time from which the connect time is measured, or [#NOT_TIMED]
   void open(long dueNanos) {
     this.dueNanos = dueNanos;
     new Bootstrap()
@@ -164,7 +165,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// A buffer to which so many bytes may be appended; null if the connection is gone.
+  /// Returns a buffer with room for `length` more bytes, or null if the connection is closed.
   @Nullable ByteBuf room(int length) {
     Channel open = channel;
     if (open == null || down) {
@@ -208,8 +209,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// The loop has one large array for what it reads; only what a packet lacks its end of is kept
-  /// with the connection.
+  /// Reads and handles packets. Input is read into the loop's large shared array, and the
+  /// connection keeps only an incomplete last packet.
   private void read(ByteBuf in) throws MalformedPacket {
     byte[] array;
     int end;
@@ -240,8 +241,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     System.arraycopy(array, at, rest, 0, restLength);
   }
 
-  /// The length of the packet whose beginning is kept, so that a large one is copied once; 0 if it
-  /// is not known yet.
+  /// Returns the full length of the buffered incomplete packet, or 0 if it is not known yet.
+  /// Knowing the length lets a large packet be copied only once.
   private int announced() throws MalformedPacket {
     return PacketDecoder.frameLength(plan.version(), rest, 0, restLength, PACKET_BYTES_MAX);
   }
@@ -298,7 +299,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     int seconds =
         connack.properties().intValue(Property.SERVER_KEEP_ALIVE, connect.keepAliveSeconds());
     if (seconds > 0) {
-      // Half of it, and not all of them in the same second.
+      // Ping at half the keep-alive interval, staggered so that the clients do not all ping in the
+      // same second.
       long millis = seconds * 500L;
       long delay = millis / 2 + Math.floorMod(connect.clientId().hashCode(), millis / 2 + 1);
       ping = loop.events().scheduleAtFixedRate(this::onPing, delay, millis, TimeUnit.MILLISECONDS);
@@ -323,7 +325,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /// Says goodbye and closes.
+  /// Sends DISCONNECT and closes the connection.
   void leave() {
     if (down) {
       return;
@@ -336,7 +338,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     close();
   }
 
-  /// Closes for a reason of ours or the server's.
+  /// Closes the connection because of a client-side or server-side error.
   void fail(String reason) {
     if (cause == null) {
       cause = reason;

@@ -2,7 +2,7 @@ package io.relais.cli.bench;
 
 import org.jspecify.annotations.Nullable;
 
-/// How the end of a connection is counted, whoever had it.
+/// Counts a closed or failed connection in the same way for all kinds of clients.
 final class Ends {
   private Ends() {}
 

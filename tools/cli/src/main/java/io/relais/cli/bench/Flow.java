@@ -1,21 +1,23 @@
 package io.relais.cli.bench;
 
-/// What arrived of one publisher's messages: which were new, which came twice, which out of order.
+/// Tracks one publisher's messages at a receiver, and classifies each as new, duplicate or out of
+/// order.
 ///
-/// All below `base` are settled; what came ahead of a gap is marked in a ring of bits, which grows
-/// up to [#WINDOW]. A gap that is older than that is given up: should one of its messages come
-/// after all, it cannot be told from a duplicate, and is taken for the missing one.
+/// All sequence numbers below `base` are settled. Messages that arrived after a gap are marked in a
+/// ring of bits, which grows up to [#WINDOW] bits. A gap older than that is no longer tracked. A
+/// message from such a gap cannot be distinguished from a duplicate, and is assumed to be the
+/// missing message.
 ///
-/// Owner: the loop of the subscriber.
+/// Owner: the subscriber's loop.
 final class Flow {
   static final int WINDOW = 1 << 16;
 
   enum Arrival {
     NEW,
-    /// New, and behind one with a higher number.
+    /// A new message that arrived after one with a higher sequence number.
     REORDERED,
     DUPLICATE,
-    /// Of the warm-up.
+    /// A message from the warm-up.
     NOT_COUNTED
   }
 
@@ -29,7 +31,7 @@ final class Flow {
   private long reordered;
   private long givenUp;
 
-  /// @param first the first sequence that counts
+  /// @param first the first sequence number that is measured
   Flow(long first) {
     this.first = first;
     base = first;
@@ -98,7 +100,7 @@ final class Flow {
     settle();
   }
 
-  /// Moves the base over what came ahead of it.
+  /// Advances `base` past the consecutive messages that have already arrived.
   private void settle() {
     while (ahead > 0 && isMarked(base)) {
       flip(base);
@@ -136,7 +138,7 @@ final class Flow {
     ring[bit >> 6] ^= 1L << bit;
   }
 
-  /// Messages that came, each counted once.
+  /// Returns the number of messages received, excluding duplicates.
   long distinct() {
     return distinct;
   }
@@ -149,8 +151,9 @@ final class Flow {
     return reordered;
   }
 
-  /// Of those from the first to the highest that came, how many did not. More may be lost at the
-  /// end: only who knows what was sent can say.
+  /// Returns the number of missing messages between the first sequence number and the highest one
+  /// received. More may have been lost at the end, which can only be detected by knowing what was
+  /// sent.
   long gaps() {
     return highest - first + 1 - distinct;
   }

@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// One event loop of the generator: the clients on it, its part of the schedule, and its clocks.
+/// One event loop of the load generator, with its clients, its part of the schedule and its timing
+/// histograms.
 ///
-/// Owner: the loop, but for [#submit] and the times, which the main thread drains.
+/// Owner: the loop, except for [#submit] and the histograms, which the main thread drains.
 final class Loop {
-  /// A loop that is woken for every message has no time to send them.
+  /// The minimum sleep time. A loop that wakes up for every message has no time left to send them.
   private static final long REST_NANOS = 50_000;
 
   private static final int INCOMING_BYTES = 256 * 1024;
@@ -20,15 +21,16 @@ final class Loop {
   final Times acknowledgement = new Times();
   final Times connect = new Times();
 
-  /// How late messages were looked at, which is the generator's own fault.
+  /// How long after their due time the generator handled messages. This delay is caused by the
+  /// generator, not by the server.
   final Times delay = new Times();
 
   final Tally tally;
 
-  /// What a connection of this loop just read, until its packets are dealt with.
+  /// The shared read buffer. It holds a connection's input until the packets in it are handled.
   final byte[] incoming = new byte[INCOMING_BYTES];
 
-  /// For the acks and stamps that are being written.
+  /// A scratch buffer for encoding acks and stamps.
   final byte[] scratch = new byte[SCRATCH_BYTES];
 
   private final int number;
@@ -62,9 +64,9 @@ final class Loop {
     events.execute(work);
   }
 
-  /// Follows the schedule to its end.
+  /// Runs the schedule to its end.
   ///
-  /// @param onEnd once the last was handed over
+  /// @param onEnd called after the last item has been passed to the sink
   void onDrive(Pace pace, Pace.Sink sink, long startNanos, Runnable onEnd) {
     collecting = true;
     long next = stopped ? -1 : pace.advance(now() - startNanos, sink);
@@ -86,14 +88,14 @@ final class Loop {
     }
   }
 
-  /// Ends what it follows, from any thread.
+  /// Stops running the schedule. May be called from any thread.
   void stop() {
     stopped = true;
   }
 
-  /// A message that counts has arrived.
+  /// Records the arrival of a measured message.
   ///
-  /// @param timed whether its latency means anything
+  /// @param timed whether the message's latency is meaningful and should be recorded
   void onMessage(long dueNanos, boolean timed) {
     lastMessageNanos = now();
     if (timed) {
@@ -108,7 +110,8 @@ final class Loop {
     return lastMessageNanos;
   }
 
-  /// Flushes at the end of the turn, or at once outside of one.
+  /// Flushes the connection at the end of the current turn, or immediately if called outside a
+  /// turn.
   void flushSoon(Connection connection) {
     if (collecting) {
       unflushed.add(connection);

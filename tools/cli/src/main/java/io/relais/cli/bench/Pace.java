@@ -1,15 +1,16 @@
 package io.relais.cli.bench;
 
-/// Goes through the part of a schedule that one loop has, in the order of due times. It never waits
-/// for anybody and leaves nothing out: after a stall all that became due meanwhile comes out, with
-/// the times at which it was due.
+/// Iterates over one loop's part of a schedule in order of due time. It never waits for a client
+/// and never skips an item. After a stall, it emits all items that became due in the meantime, with
+/// their original due times.
 ///
 /// Owner: the loop.
 final class Pace {
-  /// Bounds one turn, so that a loop that is behind still reads from its sockets.
+  /// The maximum number of items per turn, so that a loop that is behind schedule still reads from
+  /// its sockets.
   private static final int TURN_MAX = 1_000;
 
-  /// What is due.
+  /// Receives the items that are due.
   interface Sink {
     void onDue(int publisher, long sequence, long dueNanos);
   }
@@ -20,7 +21,7 @@ final class Pace {
   private int publisher;
   private long sequence;
 
-  /// For the publishers `first`, `first + step`, `first + 2 * step` and so on.
+  /// Creates the pace for the publishers `first`, `first + step`, `first + 2 * step` and so on.
   Pace(Schedule schedule, int first, int step) {
     this.schedule = schedule;
     this.first = first;
@@ -28,11 +29,11 @@ final class Pace {
     publisher = first;
   }
 
-  /// Hands over what is due.
+  /// Passes the items that are due to the sink.
   ///
-  /// @param elapsedNanos since the start of the schedule
-  /// @return when the next is due, after the start; at or before `elapsedNanos` if the turn was
-  ///   full; -1 if there is no next
+  /// @param elapsedNanos the time since the start of the schedule
+  /// @return the due time of the next item relative to the start, or -1 if there are no more items.
+  ///   The time is at or before `elapsedNanos` if the limit per turn was reached
   long advance(long elapsedNanos, Sink sink) {
     for (int n = 0; !isOver(); n++) {
       long due = schedule.dueNanos(publisher, sequence);

@@ -9,13 +9,14 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// All that one run was told, checked.
+/// The validated options of one run.
 ///
-/// @param servers the clients connect to them in turn
-/// @param rate messages per second of all publishers, or connections per second
-/// @param publishers 0 where the scenario has none; so are the others
-/// @param sizeBytes of a payload
-/// @param run tells this run's topics and messages from those of others
+/// @param servers the servers, which the clients connect to in round-robin order
+/// @param rate the total messages per second of all publishers, or connections per second
+/// @param publishers the number of publishers, or 0 if the scenario has none. The same applies to
+///   `subscribers` and `clients`
+/// @param sizeBytes the payload size
+/// @param run an ID that distinguishes this run's topics and messages from those of other runs
 record Plan(
     Scenario scenario,
     List<Server> servers,
@@ -41,17 +42,18 @@ record Plan(
   private static final long SESSION_EXPIRY_SECONDS = 3_600;
   private static final int RECEIVE_MAXIMUM = 65_535;
 
-  /// The server of a publisher, or of another client without a partner.
+  /// Returns the server for a publisher, or for any other client that is not a subscriber.
   Server server(long number) {
     return servers.get((int) (number % servers.size()));
   }
 
-  /// The server of a subscriber. If there are several, its publisher uses another one.
+  /// Returns the server for a subscriber. If there are several servers, this differs from the
+  /// server of the publisher with the same number.
   Server serverOfSubscriber(long number) {
     return server(number + 1);
   }
 
-  /// Connections that are open at the same time, at most.
+  /// Returns the maximum number of connections that are open at the same time.
   long connections() {
     return switch (scenario) {
       case TAKEOVER -> 2L * clients;
@@ -60,7 +62,7 @@ record Plan(
     };
   }
 
-  /// Of messages, or of visits.
+  /// Returns the schedule of messages, or of connection attempts in the connection scenarios.
   Schedule schedule() {
     if (scenario == Scenario.CONNECT) {
       return Schedule.once(rate, clients);
@@ -73,7 +75,7 @@ record Plan(
     return Math.multiplyExact(length.toMillis(), rate) / 1_000;
   }
 
-  /// Where a publisher sends to.
+  /// Returns the topic that a publisher publishes to.
   String topic(int publisher) {
     return "%s/%08x/%d".formatted(topic, run, publisher);
   }
@@ -89,8 +91,8 @@ record Plan(
     };
   }
 
-  /// @param role a word of the client id
-  /// @param session whether it is kept when the connection ends
+  /// @param role the client's role, which becomes part of the client ID
+  /// @param session whether the session is kept after the connection ends
   Packet.Connect connect(String role, long number, boolean cleanStart, boolean session) {
     Properties properties =
         !version.isV5()

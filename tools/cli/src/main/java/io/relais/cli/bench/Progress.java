@@ -4,7 +4,8 @@ import java.io.PrintStream;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
-/// One line a second on a terminal, written over itself; nothing where there is none.
+/// Shows a progress line that is overwritten once per second. Prints nothing if there is no
+/// terminal.
 ///
 /// Owner: the main thread.
 final class Progress {
@@ -21,9 +22,10 @@ final class Progress {
     this.shown = shown;
   }
 
-  /// @param seconds since the last line
-  /// @param latency of this interval
-  /// @param missing sent, and not received yet: on the way or lost
+  /// @param seconds the time since the previous line
+  /// @param latency the latencies of this interval
+  /// @param missing the number of messages sent but not yet received, which are either in flight or
+  ///   lost
   void show(Tally tally, double seconds, Histogram latency, long missing) {
     long sentNow = tally.written.sum();
     long receivedNow = tally.received.sum();
@@ -45,7 +47,7 @@ final class Progress {
     }
   }
 
-  /// Leaves the terminal for what comes next.
+  /// Clears the progress line for the output that follows.
   void close() {
     if (open) {
       out.print("\r" + " ".repeat(WIDTH) + "\r");

@@ -11,9 +11,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Sends what is due. What may not be sent yet, because too much is unacknowledged or the socket is
-/// full, stays due: its due time follows from its sequence, so nothing is queued here, and its
-/// latency counts from then.
+/// Publishes messages when they are due. A message that cannot be sent yet, because the in-flight
+/// window or the socket is full, remains due. Its due time is derived from its sequence number, so
+/// nothing needs to be queued, and its latency is measured from that due time.
 ///
 /// Owner: the loop.
 final class Publisher implements Connection.Peer {
@@ -35,7 +35,8 @@ final class Publisher implements Connection.Peer {
   private long due;
   private long next;
 
-  /// By packet id less one, grown as far as the window.
+  /// The sequence numbers of the messages in flight, indexed by packet ID minus 1. The array grows
+  /// up to the window size.
   private long[] sequences = new long[16];
 
   private byte[] states = new byte[16];
@@ -44,7 +45,7 @@ final class Publisher implements Connection.Peer {
   private int idsMade;
   private int inFlight;
 
-  /// @param filler the payload behind the stamp, shared by all
+  /// @param filler the part of the payload after the stamp, shared by all publishers
   Publisher(Plan plan, Schedule schedule, Loop loop, int number, byte[] filler) {
     this.plan = plan;
     this.schedule = schedule;
@@ -59,7 +60,7 @@ final class Publisher implements Connection.Peer {
             plan, plan.server(number), loop, plan.connect("pub", number, true, false), this);
   }
 
-  /// All up to the packet identifier.
+  /// Encodes the PUBLISH packet up to, but not including, the packet identifier.
   private static byte[] head(Plan plan, int number) {
     byte[] topic = plan.topic(number).getBytes(StandardCharsets.UTF_8);
     int properties = plan.version().isV5() ? 1 : 0;
@@ -197,7 +198,7 @@ final class Publisher implements Connection.Peer {
     return "0x%02X".formatted(ack.reasonCode());
   }
 
-  /// What was sent and counts.
+  /// Returns the number of messages sent, excluding the warm-up.
   long sentMeasured() {
     return Math.max(0, next - firstMeasured);
   }

@@ -7,20 +7,23 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/// What a run came to. The names of the components are those of the JSON. Nothing of the warm-up is
-/// in it but connections.
+/// The results of a run. The component names are also the JSON property names. The warm-up is
+/// excluded from everything except the connection counts.
 ///
-/// @param scheduled messages, or visits, that the schedule had
-/// @param sent of those, written to a socket
-/// @param expected deliveries: what was sent, for each receiver that should have got it
-/// @param received deliveries, each counted once
-/// @param foreign messages that should not have come, or of a wrong size
-/// @param heldBack were due while too much was unacknowledged or the socket was full, and sent
-///   later
-/// @param connects visits of `connect`, `login`, `takeover` that the server accepted
-/// @param drainMillis of `offline`: from when the first came back to the last message
-/// @param sendDelayMicros how late the generator looked at what was due
-/// @param keptSchedule whether that was at most 10 ms, but for one in a hundred
+/// @param scheduled the number of scheduled messages or connection attempts
+/// @param sent the scheduled messages that were written to a socket
+/// @param expected the expected deliveries: each sent message counts once for each receiver that
+///   should have got it
+/// @param received the deliveries, excluding duplicates
+/// @param foreign messages that were unexpected or had the wrong size
+/// @param heldBack messages that were sent late, because the in-flight window or the socket was
+///   full when they were due
+/// @param connects the connection attempts of `connect`, `login` or `takeover` that the server
+///   accepted
+/// @param drainMillis for `offline`, the time from when the first subscriber came back until the
+///   last message arrived
+/// @param sendDelayMicros how long after their due time the generator handled the scheduled items
+/// @param keptSchedule whether the 99th percentile of the send delay was at most 10 ms
 @JsonPropertyOrder(alphabetic = false)
 record Report(
     String scenario,
@@ -66,7 +69,7 @@ record Report(
 
   static final long DELAY_NANOS_MAX = 10_000_000;
 
-  /// Of a histogram, in microseconds.
+  /// The summary of a histogram, in microseconds.
   record Durations(
       long count, double min, double p50, double p90, double p99, double p999, double max) {
     static @Nullable Durations of(Histogram h) {
@@ -101,7 +104,8 @@ record Report(
     }
   }
 
-  /// Whether all went as it must: all connections, nothing lost at QoS 1 and 2, nothing twice at 2.
+  /// Whether the run passed: no connection failed, no message was lost at QoS 1 or 2, and no
+  /// message was duplicated at QoS 2.
   static boolean passes(
       int qos, long connectionsMissing, long lost, long unacknowledged, long duplicates) {
     return connectionsMissing == 0
@@ -192,7 +196,8 @@ record Report(
   }
 
   @SuppressWarnings(
-      "AnnotateFormatMethod") // the annotation is Error Prone's, no part of the program
+      // the suggested annotation belongs to Error Prone, which is not a dependency of the program
+      "AnnotateFormatMethod")
   private static String text(String format, Object... values) {
     return String.format(Locale.ROOT, format, values);
   }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// What the clients do, and how many there are unless told.
+/// A kind of load, with its default numbers of clients.
 enum Scenario {
   PUB(10, 0, 0),
   SUB(0, 1, 0),
@@ -28,7 +28,7 @@ enum Scenario {
     this.clients = clients;
   }
 
-  /// As it stands on the command line.
+  /// Returns the scenario's name on the command line.
   String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
@@ -61,12 +61,13 @@ enum Scenario {
     return subscribers > 0;
   }
 
-  /// Subscriber n gets what publisher n sends, and nothing else.
+  /// Whether the clients form pairs, in which subscriber n receives only the messages of publisher
+  /// n.
   boolean paired() {
     return this == P2P || this == OFFLINE;
   }
 
-  /// Whether the rate is one of connections.
+  /// Whether the rate counts connections instead of messages.
   boolean paysForConnections() {
     return clients > 0;
   }

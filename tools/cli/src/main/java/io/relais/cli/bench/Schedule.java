@@ -1,12 +1,13 @@
 package io.relais.cli.bench;
 
-/// When each message is due, fixed before the first is sent. Message `index` of the run is number
-/// `index / publishers` of publisher `index % publishers`, so that the load is spread evenly and a
-/// due time follows from publisher and sequence alone: nobody has to remember it.
+/// The due time of each message, fixed before the first message is sent. Message `index` of the run
+/// belongs to publisher `index % publishers` and has the sequence number `index / publishers`. This
+/// spreads the load evenly, and a due time can be computed from the publisher and sequence number
+/// instead of being stored.
 ///
-/// @param rate messages per second of all publishers, 1 to 10,000,000
-/// @param warmUp so many come first and are not counted
-/// @param measured so many after those
+/// @param rate the total messages per second of all publishers, 1 to 10,000,000
+/// @param warmUp the number of initial messages, which are not measured
+/// @param measured the number of measured messages after the warm-up
 record Schedule(long rate, int publishers, long warmUp, long measured) {
   private static final long SECOND_NANOS = 1_000_000_000;
 
@@ -18,17 +19,18 @@ record Schedule(long rate, int publishers, long warmUp, long measured) {
     }
   }
 
-  /// One that starts each of `clients` once.
+  /// Creates a schedule with exactly one event for each of `clients` clients.
   static Schedule once(long rate, int clients) {
     return new Schedule(rate, clients, 0, clients);
   }
 
-  /// All messages, those of the warm-up too.
+  /// Returns the total number of messages, including the warm-up.
   long total() {
     return warmUp + measured;
   }
 
-  /// After the start. In whole seconds and a rest, for the product would overflow.
+  /// Returns a message's due time relative to the start. Whole seconds and the remainder are
+  /// computed separately, because a single multiplication would overflow.
   long dueNanos(long index) {
     return index / rate * SECOND_NANOS + index % rate * SECOND_NANOS / rate;
   }
@@ -41,22 +43,23 @@ record Schedule(long rate, int publishers, long warmUp, long measured) {
     return sequence * publishers + publisher;
   }
 
-  /// The messages of one publisher; its sequences are 0 to one less.
+  /// Returns the number of messages of one publisher. Its sequence numbers run from 0 to this
+  /// number minus 1.
   long count(int publisher) {
     return before(publisher, total());
   }
 
-  /// The first sequence that is not warm-up.
+  /// Returns the publisher's first sequence number after the warm-up.
   long firstMeasured(int publisher) {
     return before(publisher, warmUp);
   }
 
-  /// How many of its messages have an index below this one.
+  /// Returns how many of the publisher's messages have an index below `index`.
   private long before(int publisher, long index) {
     return index <= publisher ? 0 : (index - publisher - 1) / publishers + 1;
   }
 
-  /// When the last is due, after the start.
+  /// Returns the due time of the last message, relative to the start.
   long lengthNanos() {
     return total() == 0 ? 0 : dueNanos(total() - 1);
   }

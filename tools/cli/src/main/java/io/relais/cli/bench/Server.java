@@ -4,7 +4,7 @@ import java.net.InetSocketAddress;
 
 /// A server under test.
 ///
-/// @param host as the user gave it, to check the certificate
+/// @param host the host name as the user entered it, used to verify the certificate
 record Server(String host, InetSocketAddress address) {
   int port() {
     return address.getPort();

@@ -2,8 +2,9 @@ package io.relais.cli.bench;
 
 import io.relais.protocol.PacketEncoder;
 
-/// What each payload begins with: publisher (4 bytes), sequence (8), due time in nanoseconds since
-/// 1970 (8), and the run's number (4), so that messages of other runs are known for what they are.
+/// The header at the start of each payload: publisher (4 bytes), sequence number (8), due time in
+/// nanoseconds since 1970 (8), and run ID (4). The run ID makes it possible to recognize messages
+/// from other runs.
 final class Stamp {
   static final int BYTES = 24;
 

@@ -10,16 +10,16 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Subscribes, acknowledges, and keeps account of what comes.
+/// A client that subscribes, acknowledges messages, and records them in its [Account].
 ///
 /// Owner: the loop.
 final class Subscriber implements Connection.Peer {
   private enum Visit {
     /// Connects and subscribes.
     FIRST,
-    /// Takes up its session.
+    /// Resumes the session.
     RETURN,
-    /// Ends its session.
+    /// Ends the session.
     LAST
   }
 
@@ -28,8 +28,9 @@ final class Subscriber implements Connection.Peer {
   private final int number;
   private final Account account;
 
-  /// The highest sequence from each publisher, where the account is that of a group: what a member
-  /// gets has its order, what the group gets has none.
+  /// The highest sequence number that this member has received from each publisher, or null if the
+  /// subscriber is not in a shared group. Order is checked per member, because messages are only
+  /// ordered for each member, not across the group.
   private final long @Nullable [] highest;
 
   private final BitSet unreleased = new BitSet();
@@ -38,7 +39,8 @@ final class Subscriber implements Connection.Peer {
   private boolean subscribed;
   private long countFromNanos = Long.MAX_VALUE;
 
-  /// @param ofGroup whether the account is shared
+  /// @param ofGroup whether the subscriber is a member of a shared group, whose members share one
+  ///   account
   Subscriber(Plan plan, Loop loop, int number, Account account, boolean ofGroup) {
     this.plan = plan;
     this.loop = loop;
@@ -74,7 +76,8 @@ final class Subscriber implements Connection.Peer {
     onOpen(dueNanos);
   }
 
-  /// From when on an open account counts, by the due times of messages.
+  /// Sets the due time from which messages are counted. Applies only to an account created with
+  /// [Account#open].
   void onStart(long countFromNanos) {
     this.countFromNanos = countFromNanos;
   }
@@ -145,7 +148,7 @@ final class Subscriber implements Connection.Peer {
     } else if (publish.qos() == 2) {
       open.sendAck(PacketType.PUBREC, publish.packetId());
       if (unreleased.get(publish.packetId())) {
-        return; // the same delivery once more, which QoS 2 allows
+        return; // a retransmission of the same delivery, which QoS 2 allows
       }
       unreleased.set(publish.packetId());
     }
@@ -213,7 +216,7 @@ final class Subscriber implements Connection.Peer {
 
   @Override
   public void onRoom() {
-    // Acknowledgements wait for no room.
+    // Acknowledgements are written even if the socket is full, so nothing is waiting.
   }
 
   @Override

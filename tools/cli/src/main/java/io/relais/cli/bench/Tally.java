@@ -5,11 +5,12 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/// What all loops count. Messages of the warm-up are not in it.
+/// The counters that all loops share. Warm-up messages are not counted, except in `written` and
+/// `settled`.
 ///
-/// Owner: any thread adds; sums are exact once the loops have come to rest.
+/// Owner: any thread may increment. The sums are exact once the loops are idle.
 final class Tally {
-  /// Errors beyond so many kinds are counted together.
+  /// The maximum number of error kinds. Further kinds are counted together as "other errors".
   private static final int ERROR_KINDS_MAX = 40;
 
   final LongAdder ready = new LongAdder();
@@ -17,19 +18,20 @@ final class Tally {
   final LongAdder connectionsFailed = new LongAdder();
   final LongAdder connectionsLost = new LongAdder();
 
-  /// Connections whose client id connected again, and those of them that the server then ended.
+  /// Connections whose client ID has connected again. `takenOver` counts those that the server then
+  /// closed.
   final LongAdder superseded = new LongAdder();
 
   final LongAdder takenOver = new LongAdder();
   final LongAdder visits = new LongAdder();
 
-  /// Of those that were connected.
+  /// Connections that closed after having been established.
   final LongAdder closed = new LongAdder();
 
   final LongAdder subscriptionsFailed = new LongAdder();
   final LongAdder sent = new LongAdder();
 
-  /// With those of the warm-up.
+  /// Messages sent, including the warm-up.
   final LongAdder written = new LongAdder();
 
   final LongAdder settled = new LongAdder();
@@ -54,7 +56,7 @@ final class Tally {
     return sums;
   }
 
-  /// Changes as long as anything happens.
+  /// Returns a number that changes whenever anything happens, to detect when the run has gone idle.
   long activity() {
     return written.sum()
         + settled.sum()

@@ -4,9 +4,9 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.SingleWriterRecorder;
 import org.jspecify.annotations.Nullable;
 
-/// One histogram of durations, three digits exact, up to an hour.
+/// A histogram of durations of up to one hour, with three significant digits.
 ///
-/// Owner: [#record] its loop, the rest the main thread.
+/// Owner: the loop calls [#record], and the main thread calls the other methods.
 final class Times {
   private static final long MAX_NANOS = 3_600_000_000_000L;
   private static final int DIGITS = 3;
@@ -18,7 +18,7 @@ final class Times {
     recorder.recordValue(Math.clamp(nanos, 0, MAX_NANOS));
   }
 
-  /// Moves what was recorded since the last call.
+  /// Moves the values recorded since the last call into `total`.
   void drainTo(Histogram total) {
     interval = recorder.getIntervalHistogram(interval);
     total.add(interval);

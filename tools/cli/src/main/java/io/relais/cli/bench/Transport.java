@@ -26,7 +26,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.net.URI;
 
-/// Sockets, and what may lie between them and MQTT: TLS, WebSocket, both.
+/// Creates sockets and sets up the optional layers below MQTT: TLS, WebSocket, or both.
 final class Transport {
   private static final int HANDSHAKE_BYTES_MAX = 16 * 1024;
   private static final int FRAME_BYTES_MAX = 32 * 1024 * 1024;
@@ -67,14 +67,15 @@ final class Transport {
     }
   }
 
-  /// Whether MQTT may begin with this event. Over plain TCP it begins without one.
+  /// Whether this event completes the last handshake, so that MQTT can start. Plain TCP has no such
+  /// event.
   static boolean isReady(Object event, Plan plan) {
     return plan.webSocketPath() != null
         ? event == ClientHandshakeStateEvent.HANDSHAKE_COMPLETE
         : event instanceof SslHandshakeCompletionEvent done && done.isSuccess();
   }
 
-  /// An exception in a few words that are the same for all connections.
+  /// Describes an exception in a few words that are the same for all connections.
   static String sentence(Throwable thrown) {
     String message = thrown.getMessage();
     return message == null || message.isBlank() ? thrown.getClass().getSimpleName() : message;
@@ -94,7 +95,8 @@ final class Transport {
   private static final class ToFrames extends ChannelOutboundHandlerAdapter {
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-      // What is no packet is the handshake, which comes this way too.
+      // Anything other than a ByteBuf belongs to the handshake, which also passes through this
+      // handler.
       Object framed = message instanceof ByteBuf bytes ? new BinaryWebSocketFrame(bytes) : message;
       context.write(framed, promise);
     }

@@ -18,7 +18,7 @@ import org.HdrHistogram.Histogram;
 
 /// One run of a scenario, from the first connection to the report.
 ///
-/// Owner: the main thread, but for [#stop]. Clients are touched on their loops only.
+/// Owner: the main thread, except for [#stop]. Clients are only accessed on their loops.
 final class Trial {
   private static final long SECOND_NANOS = 1_000_000_000;
   private static final long POLL_MILLIS = 2;
@@ -26,15 +26,16 @@ final class Trial {
   private static final long CONNECT_SLACK_NANOS = 45 * SECOND_NANOS;
   private static final long OVERRUN_NANOS = 30 * SECOND_NANOS;
 
-  /// With nothing arriving for so long, what is missing is lost.
+  /// If nothing happens for this long, the missing messages count as lost.
   private static final long QUIET_NANOS = 3 * SECOND_NANOS;
 
   private static final long DRAIN_NANOS_MAX = 600 * SECOND_NANOS;
 
-  /// After a signal.
+  /// The drain timeout after a signal.
   private static final long HASTY_DRAIN_NANOS = SECOND_NANOS;
 
-  /// A message that comes twice mostly does so at once.
+  /// The extra time to wait for duplicates at the end. Most duplicates arrive right after the
+  /// original.
   private static final long LINGER_NANOS = 100_000_000;
 
   private static final long CLOSE_NANOS = 10 * SECOND_NANOS;
@@ -78,7 +79,7 @@ final class Trial {
     }
   }
 
-  /// Ends the run early, from any thread; its report is made all the same.
+  /// Ends the run early. The report is still created. May be called from any thread.
   void stop() {
     stop.countDown();
     loops.forEach(Loop::stop);
@@ -112,7 +113,7 @@ final class Trial {
           default -> 0;
         };
     if (tally.ready.sum() == 0) {
-      return; // nobody is there who could do anything
+      return; // no client is ready, so there is nothing to run
     }
     if (plan.scenario() == Scenario.SUB) {
       listen();
@@ -163,12 +164,13 @@ final class Trial {
     subscriber.loop().submit(() -> work.accept(subscriber));
   }
 
-  /// Starts something with each of so many clients, at the rate of connections.
+  /// An action that is started for each client, paced at the connection rate.
   private interface Start {
     void of(int client, long dueNanos);
   }
 
-  /// Waits until each of them is ready or has failed.
+  /// Runs `start` for each client at the connection rate, and waits until every client is ready or
+  /// has failed.
   private void each(int clients, Start start) throws InterruptedException {
     if (clients == 0) {
       return;
@@ -191,7 +193,7 @@ final class Trial {
         + tally.subscriptionsFailed.sum();
   }
 
-  /// Follows the schedule of messages.
+  /// Publishes the messages according to the schedule.
   private void publish() throws InterruptedException {
     long startNanos = clock.getAsLong() + HEAD_START_NANOS;
     for (int i = 0; i < publishers.size(); i++) {
@@ -230,7 +232,7 @@ final class Trial {
     measuredToNanos = clock.getAsLong();
   }
 
-  /// Until all has arrived, or nothing does any more.
+  /// Waits until all messages have arrived, or until nothing arrives any more.
   private void drain() throws InterruptedException {
     untilQuiet(
         () ->
@@ -328,7 +330,7 @@ final class Trial {
     }
   }
 
-  /// A moment, in which the line on the terminal may be due.
+  /// Sleeps briefly, and updates the progress line if an update is due.
   private void pause() throws InterruptedException {
     if (stop.getCount() > 0) {
       stop.await(POLL_MILLIS, TimeUnit.MILLISECONDS);
@@ -445,7 +447,7 @@ final class Trial {
     }
   }
 
-  /// Closes all, and ends sessions that would be kept.
+  /// Closes all connections, and ends the persistent sessions.
   private void leave() throws InterruptedException {
     for (int i = 0; i < publishers.size(); i++) {
       loopOf(i).submit(publishers.get(i).connection()::leave);

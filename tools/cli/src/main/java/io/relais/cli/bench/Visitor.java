@@ -5,9 +5,10 @@ import io.relais.protocol.Packet;
 import io.relais.protocol.PublishView;
 import org.jspecify.annotations.Nullable;
 
-/// Connects when that is due: once and stays, or again and again, leaving each time or taking its
-/// own connection over. A visit that is due while the one before has not got so far waits, and its
-/// time counts from when it was due.
+/// A client that connects on schedule. Depending on the scenario, it connects once and stays
+/// connected, connects and disconnects repeatedly, or repeatedly takes over its own connection.
+/// Each connection is a visit. A visit that is due while the previous visit is still in progress
+/// has to wait, but its time is measured from its due time.
 ///
 /// Owner: the loop.
 final class Visitor {
@@ -146,7 +147,7 @@ final class Visitor {
 
     @Override
     public void onRoom() {
-      // Nothing waits for it.
+      // Nothing waits for the socket to become writable.
     }
   }
 }

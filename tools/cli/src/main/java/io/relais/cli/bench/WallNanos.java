@@ -3,8 +3,8 @@ package io.relais.cli.bench;
 import java.time.Instant;
 import java.util.function.LongSupplier;
 
-/// Nanoseconds since 1970 that advance as the monotonic clock does: due times which another
-/// process, or a machine whose clock agrees, can read too.
+/// A clock in nanoseconds since 1970 that advances with the monotonic clock. Due times from this
+/// clock are also valid in another process, or on a machine with a synchronized clock.
 final class WallNanos implements LongSupplier {
   private final long offset;
 

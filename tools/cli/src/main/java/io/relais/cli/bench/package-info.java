@@ -1,5 +1,5 @@
-/// `relais bench`: load on a schedule that does not wait for answers, and the account of what came
-/// of it.
+/// `relais bench`: generates load on a fixed schedule without waiting for responses, and reports
+/// the results.
 @NullMarked
 package io.relais.cli.bench;
 

@@ -20,10 +20,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// The options that `pub`, `sub` and `rr` share: where to connect, as whom, and with which will.
+/// The options that `pub`, `sub` and `rr` share: the server, the client's identity, and the will.
 ///
 /// Owner: the main thread; read-only once [#check] has returned.
-@SuppressWarnings("CheckReturnValue") // the library's builders change themselves
+@SuppressWarnings("CheckReturnValue") // the library's builders are mutable
 final class ConnectOptions {
   private static final long NEVER_SECONDS = 0xFFFF_FFFFL;
 
@@ -189,7 +189,7 @@ final class ConnectOptions {
   private Optional<String> urlTopic = Optional.empty();
   private Optional<String> password = Optional.empty();
 
-  /// Resolves what depends on several options.
+  /// Validates the options, and resolves the values that depend on several options.
   ///
   /// @throws ParameterException if options are wrong or contradict each other
   void check(boolean v5ByDefault) {
@@ -318,7 +318,8 @@ final class ConnectOptions {
     return path.isEmpty() ? Optional.empty() : Optional.of(path.substring(1));
   }
 
-  @SuppressWarnings("SystemConsoleNull") // a Java without a terminal may still have no console
+  // without a terminal, `System.console()` may still return null
+  @SuppressWarnings("SystemConsoleNull")
   private Optional<String> passwordOf() {
     if (passwordOption == null) {
       return username == null
@@ -339,7 +340,8 @@ final class ConnectOptions {
     return Optional.of(new String(typed));
   }
 
-  /// Applies address, identity, TLS and life cycle to a client of either version.
+  /// Applies the address, client ID, TLS settings and connection listeners to a client builder of
+  /// either protocol version.
   <B extends MqttClientBuilderBase<B>> B apply(B builder, Reconnection reconnection) {
     if (id != null) {
       builder.identifier(id);
@@ -443,7 +445,7 @@ final class ConnectOptions {
         return seconds;
       }
     } catch (NumberFormatException e) {
-      // Falls through to the one message that both mistakes get.
+      // Fall through to the error below, which also covers values that are out of range.
     }
     throw wrong(
         "The session expiry (-x) must be from 0 to 4294967294 seconds, or -1, not '"

@@ -15,9 +15,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// How `sub` decodes binary payloads.
+/// The options that control how `sub` decodes binary payloads.
 ///
-/// Owner: the main thread while options are read, then the event loop.
+/// Owner: the main thread while the options are parsed, then the event loop.
 final class DecodeOptions {
   @Option(
       names = "--decode",
@@ -66,7 +66,8 @@ final class DecodeOptions {
     }
   }
 
-  /// The further filters that bring the Sparkplug births for these.
+  /// Returns the additional filters that are needed to receive the Sparkplug birth messages for the
+  /// given filters.
   List<String> birthFilters(List<String> filters) {
     return printer == null
         ? List.of()

@@ -26,9 +26,10 @@ import java.util.Optional;
 import java.util.Set;
 import javax.net.ssl.SSLException;
 
-/// Turns what went wrong on a connection into a sentence that says what to try.
+/// Converts a connection error into a message that tells the user what to try.
 record Explanation(String host, int port, boolean tls, boolean scram) {
-  /// How long a server may take to answer a CONNECT: it may ask others about the password.
+  /// The timeout for the response to CONNECT. It allows time for the server to check the password
+  /// with an external service.
   static final int ANSWER_SECONDS = 10;
 
   /// CONNACK codes after which another attempt may succeed: server unavailable, busy, quota or rate
@@ -69,7 +70,8 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
           var code = refused.getMqttMessage().getReturnCode();
           return refused(code.getCode(), code.name(), "");
         }
-        // This client has refused the server. The code of the CONNACK would be the exit code 0.
+        // This client has rejected a successful CONNACK. The CONNACK's reason code cannot be used
+        // as the exit code, because it is 0.
         case Mqtt5ConnAckException bad when !bad.getMqttMessage().getReasonCode().isError() -> {
           return MqttClientException.general(
               String.valueOf(bad.getMessage()).contains("not accepted")
@@ -92,7 +94,8 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
               ack.getReasonString().map(r -> " (" + r + ")").orElse("")
                   + ack.getServerReference().map(other -> ". Try " + other).orElse(""));
         }
-        // Of what our side could not read, it has the reason inside.
+        // If this client disconnected because it could not read a packet, the exception has a cause
+        // with the real reason.
         case Mqtt5DisconnectException end when end.getCause() == null -> {
           var code = end.getMqttMessage().getReasonCode();
           return MqttClientException.general(
@@ -139,7 +142,7 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
                   + ".");
         }
         default -> {
-          // Perhaps what caused it says more.
+          // The exception's cause may be more specific.
         }
       }
     }
@@ -169,7 +172,7 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
               == Mqtt5DisconnectReasonCode.SESSION_TAKEN_OVER;
         }
         default -> {
-          // Perhaps what caused it decides.
+          // Continue with the exception's cause.
         }
       }
     }
@@ -201,7 +204,7 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
             + said(reasonString));
   }
 
-  /// A Reason String as a further sentence, without characters that control the terminal.
+  /// Formats a Reason String as an additional sentence, without terminal control characters.
   static String said(Optional<MqttUtf8String> reasonString) {
     return reasonString
         .map(text -> " It says: " + Printable.line(text.toString().replaceAll("\\p{Cc}", "?")))

@@ -13,8 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Sends the authentication method and data of the command line with CONNECT; it has no answer to a
-/// challenge.
+/// Sends the authentication method and data from the command line with CONNECT. It cannot respond
+/// to a challenge.
 ///
 /// Owner: the event loop; no state.
 record FixedAuthentication(String method, Optional<String> data)
@@ -57,7 +57,7 @@ record FixedAuthentication(String method, Optional<String> data)
     return CompletableFuture.completedFuture(true);
   }
 
-  // What follows also reaches the command as a failed connection, and is told there.
+  // The following events also reach the command as a failed connection, and are reported there.
 
   @Override
   public void onAuthRejected(Mqtt5ClientConfig config, Mqtt5ConnAck ack) {}

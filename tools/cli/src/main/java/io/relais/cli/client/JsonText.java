@@ -11,7 +11,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
-/// Writes JSON: on one line, or with tabs as mosquitto's `--pretty` lays it out.
+/// Writes JSON, either on one line or indented with tabs like mosquitto's `--pretty`.
 ///
 /// Owner: the thread that prints.
 final class JsonText {
@@ -24,8 +24,9 @@ final class JsonText {
     this.pretty = pretty;
   }
 
-  /// A message as `%j` and `%J` print it. Text that is not UTF-8 cannot stand in JSON: it goes into
-  /// `payload-base64` then. Empty if `payloadIsJson` and the payload is not JSON.
+  /// Formats a message for `%j` and `%J`. JSON cannot contain invalid UTF-8, so such a payload is
+  /// written to `payload-base64` instead. Returns empty if `payloadIsJson` is set and the payload
+  /// is not JSON.
   static Optional<String> message(
       Message message, String timestamp, boolean payloadIsJson, boolean pretty) {
     var json = new JsonText(pretty).open('{');
@@ -85,7 +86,8 @@ final class JsonText {
     }
   }
 
-  /// Copies a whole JSON text, number for number; false if it is not one.
+  /// Copies a complete JSON document, keeping numbers exactly as they are written. Returns false if
+  /// the text is not a single valid JSON document.
   private boolean copy(byte[] text) {
     try (JsonParser parser = Parsers.FACTORY.createParser(ObjectReadContext.empty(), text)) {
       var token = parser.nextToken();
@@ -211,7 +213,7 @@ final class JsonText {
     return out.toString();
   }
 
-  /// Apart, so that Jackson is loaded only when a payload must be read as JSON.
+  /// A holder class, so that Jackson is loaded only when a payload must be parsed as JSON.
   private static final class Parsers {
     static final JsonFactory FACTORY = new JsonFactory();
   }

@@ -18,13 +18,13 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// MQTT 3.1.1.
+/// A [Link] for MQTT 3.1.1.
 ///
-/// Owner: any thread; the library hands over to its event loop.
-@SuppressWarnings("CheckReturnValue") // the library's builders change themselves
+/// Owner: any thread; the library passes calls to its event loop.
+@SuppressWarnings("CheckReturnValue") // the library's builders are mutable
 final class Link3 implements Link {
-  /// A 3.1.1 server cannot say how many unacknowledged messages it takes, and servers are known to
-  /// acknowledge and then drop what exceeds twenty.
+  /// The default in-flight limit. An MQTT 3.1.1 server cannot announce its limit, and some servers
+  /// are known to acknowledge and then drop messages beyond 20 in flight.
   private static final int IN_FLIGHT_MAX = 20;
 
   private final Mqtt3AsyncClient client;
@@ -58,7 +58,8 @@ final class Link3 implements Link {
         MqttGlobalPublishFilter.ALL, p -> onMessage.accept(messageOf(p)), Runnable::run);
   }
 
-  /// By itself the library reconnects without user name, password and will.
+  /// Reconnects with the original CONNECT. By default, the library would reconnect without the user
+  /// name, password and will.
   private void connectAsBefore(MqttClientDisconnectedContext context) {
     ((Mqtt3ClientDisconnectedContext) context).getReconnector().connect(connect);
   }

@@ -27,10 +27,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/// MQTT 5, with the properties given by `-D`.
+/// A [Link] for MQTT 5, which sends the properties given with `-D`.
 ///
-/// Owner: any thread; the library hands over to its event loop.
-@SuppressWarnings("CheckReturnValue") // the library's builders change themselves
+/// Owner: any thread; the library passes calls to its event loop.
+@SuppressWarnings("CheckReturnValue") // the library's builders are mutable
 final class Link5 implements Link {
   private final Mqtt5AsyncClient client;
   private final Mqtt5Connect connect;
@@ -107,8 +107,9 @@ final class Link5 implements Link {
     properties.number(Packet.CONNECT, identifier).ifPresent(setter);
   }
 
-  /// By itself the library reconnects without user name, password, will and user properties. It
-  /// does know whether there may be a session to come back to.
+  /// Reconnects with the original CONNECT. By default, the library would reconnect without the user
+  /// name, password, will and user properties. The library's clean start flag is kept, because the
+  /// library knows whether there may be a session to resume.
   private void connectAsBefore(MqttClientDisconnectedContext context) {
     var reconnector = ((Mqtt5ClientDisconnectedContext) context).getReconnector();
     boolean cleanStart = reconnector.getConnect().isCleanStart();

@@ -5,9 +5,9 @@ import java.util.Map.Entry;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// An application message, sent or received, the same for every protocol version.
+/// An application message that is sent or received, independent of the protocol version.
 ///
-/// The payload array is shared, not copied: nobody writes to it.
+/// The payload array is shared rather than copied, and must not be modified.
 record Message(String topic, byte[] payload, int qos, boolean retain, Properties properties) {
   Message {
     Objects.requireNonNull(topic);
@@ -24,7 +24,7 @@ record Message(String topic, byte[] payload, int qos, boolean retain, Properties
     return new Message(topic, other, qos, retain, properties);
   }
 
-  /// The MQTT 5 properties of a message; null where the property is absent.
+  /// The MQTT 5 properties of a message. A component is null if the property is absent.
   record Properties(
       @Nullable String contentType,
       byte @Nullable [] correlation,

@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// How a received message is printed: mosquitto's `-F` language, parsed once.
+/// A parsed output format for received messages, in the syntax of mosquitto's `-F` option.
 ///
-/// `%m` (packet identifier) is refused, since the client library does not tell it. A field width is
-/// the least number of characters, for payloads as well, as the manual of mosquitto_sub says.
+/// `%m` (packet identifier) is rejected, because the client library does not expose the identifier.
+/// A field width is the minimum number of characters, also for payloads, as the mosquitto_sub
+/// manual specifies.
 final class MessageFormat {
   private static final String SIZED = "ACEFIlpRStxX";
   private static final String PLAIN = "%DPqrjJU";
@@ -35,7 +36,8 @@ final class MessageFormat {
     this.pretty = pretty;
   }
 
-  /// @throws IllegalArgumentException naming the wrong sequence
+  /// @throws IllegalArgumentException if the format is invalid. The message names the invalid
+  ///   sequence
   static MessageFormat parse(String format, boolean pretty) {
     var pieces = new ArrayList<Piece>();
     var literal = new StringBuilder();
@@ -154,8 +156,8 @@ final class MessageFormat {
     }
   }
 
-  /// Prints one message into `out`, without an end of line. What cannot be printed is told to
-  /// `warnings`.
+  /// Prints one message to `out`, without a line ending. Anything that cannot be printed is
+  /// reported to `warnings`.
   void print(
       Message message, ZonedDateTime now, ByteArrayOutputStream out, Consumer<String> warnings) {
     for (var piece : pieces) {
@@ -175,7 +177,8 @@ final class MessageFormat {
       Consumer<String> warnings) {
     var properties = message.properties();
     switch (field.kind()) {
-      case 'A', 'S' -> number("", field, out); // never asked for, hence never sent by a server
+      // this client never requests these properties, so a server never sends them
+      case 'A', 'S' -> number("", field, out);
       case 'C' -> string(orEmpty(properties.contentType()), field, out);
       case 'D' -> {
         if (properties.correlation() != null) {

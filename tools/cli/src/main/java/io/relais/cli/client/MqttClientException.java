@@ -3,10 +3,11 @@ package io.relais.cli.client;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 
-/// A client command ends unsuccessfully: one sentence for the user, and the exit code.
+/// Thrown when a client command fails. It carries a one-sentence message for the user, and the exit
+/// code.
 ///
-/// Exit codes are those of mosquitto's clients: 1 for a failure before or beside MQTT, the code of
-/// the CONNACK when the server refused, 27 when `-W` ran out.
+/// The exit codes match those of mosquitto's clients: 1 for a general failure, the CONNACK code if
+/// the server refused the connection, and 27 if the `-W` timeout expired.
 final class MqttClientException extends RuntimeException {
   static final int GENERAL = 1;
   static final int TIMED_OUT = 27;
@@ -26,7 +27,8 @@ final class MqttClientException extends RuntimeException {
     return exitCode;
   }
 
-  /// Why a file cannot be used. Some of Java's exceptions have only its name as their message.
+  /// Describes why a file cannot be used. The message of some Java exceptions is only the file
+  /// name.
   static String why(Exception failure) {
     return switch (failure) {
       case NoSuchFileException _ -> "no such file";

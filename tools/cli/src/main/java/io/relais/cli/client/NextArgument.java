@@ -6,11 +6,11 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/// Takes the next argument as it stands, as getopt does, so that a payload or a topic may look like
-/// an option (`-m -1`, `-m -q`). Repeatable options hold a `List`.
+/// Takes the next argument literally, as getopt does, so that a payload or a topic may look like an
+/// option (`-m -1`, `-m -q`). The field of a repeatable option must be a `List`.
 final class NextArgument implements IParameterConsumer {
   @Override
-  @SuppressWarnings("JdkObsolete") // the signature is picocli's
+  @SuppressWarnings("JdkObsolete") // picocli defines this signature
   public void consumeParameters(Stack<String> args, ArgSpec option, CommandSpec command) {
     if (args.isEmpty()) {
       throw new ParameterException(

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Where the payload of a message comes from: exactly one of these.
+/// The options that specify the source of a message's payload. Exactly one of them must be given.
 ///
 /// Owner: the main thread.
 final class PayloadOptions {

@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// How `sub` and `rr` print messages.
+/// The options that control how `sub` and `rr` print messages.
 ///
-/// Owner: the main thread while options are read, then the event loop.
+/// Owner: the main thread while the options are parsed, then the event loop.
 final class PrintOptions {
   @Option(
       names = {"-F", "--format"},
@@ -52,7 +52,8 @@ final class PrintOptions {
     if (json && format != null) {
       throw options.wrong("Use either --json or a format (-F), not both.");
     }
-    // A pipe gets the exact bytes, and so does a format with control characters of its own.
+    // Escape control characters only on a terminal, and only if the format has no control
+    // characters of its own. A pipe gets the exact bytes.
     guardsTerminal =
         Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent()
             && (format == null || !format.matches("(?s).*(\\\\[0aerv]|\\e).*"));
@@ -64,7 +65,7 @@ final class PrintOptions {
     }
   }
 
-  /// Writes and flushes one message; false when nobody reads any more.
+  /// Writes and flushes one message. Returns false if the output is closed.
   boolean print(Message message, Clock clock, PrintStream out, Consumer<String> warnings) {
     line.reset();
     if (parsed != null) {
@@ -76,7 +77,7 @@ final class PrintOptions {
               ? "(null)".getBytes(StandardCharsets.US_ASCII)
               : message.payload());
     } else if (message.payload().length == 0) {
-      return true; // as mosquitto_sub: an empty payload alone prints nothing
+      return true; // like mosquitto_sub, print nothing for an empty payload
     } else {
       line.writeBytes(message.payload());
     }
@@ -88,6 +89,6 @@ final class PrintOptions {
             ? Printable.escaped(line.toString(StandardCharsets.UTF_8))
                 .getBytes(StandardCharsets.UTF_8)
             : line.toByteArray());
-    return !out.checkError(); // flushes
+    return !out.checkError(); // checkError() also flushes
   }
 }

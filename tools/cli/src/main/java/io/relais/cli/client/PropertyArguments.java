@@ -15,11 +15,11 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/// The MQTT 5 properties given with `-D command identifier [name] value`, by packet.
+/// The MQTT 5 properties given with `-D command identifier [name] value`, grouped by packet.
 ///
-/// Owner: the main thread, filled while arguments are read and only read later.
+/// Owner: the main thread. Filled while the arguments are parsed, and read-only afterwards.
 final class PropertyArguments {
-  /// The packets that can be given properties, and which.
+  /// The packets that accept properties, each with the properties that it allows.
   enum Packet {
     CONNECT(
         "authentication-data",
@@ -50,7 +50,7 @@ final class PropertyArguments {
         "user-property",
         "will-delay-interval");
 
-    @SuppressWarnings("ImmutableEnumChecker") // made by Set.of
+    @SuppressWarnings("ImmutableEnumChecker") // `Set.of` returns an immutable set
     private final Set<String> identifiers;
 
     Packet(String... identifiers) {
@@ -77,7 +77,7 @@ final class PropertyArguments {
     return values.isEmpty() && user.isEmpty();
   }
 
-  /// @throws IllegalArgumentException saying what is wrong with the property
+  /// @throws IllegalArgumentException if the property is invalid. The message describes the problem
   void add(String command, String identifier, String value) {
     var packet = packet(command);
     require(packet, identifier);
@@ -110,7 +110,7 @@ final class PropertyArguments {
     return List.copyOf(user.getOrDefault(packet, List.of()));
   }
 
-  /// The properties of a message, from those given for `PUBLISH` or `WILL`.
+  /// Builds a message's properties from the values given for `PUBLISH` or `WILL`.
   Message.Properties message(Packet packet) {
     return new Message.Properties(
         text(packet, "content-type").orElse(null),
@@ -159,7 +159,7 @@ final class PropertyArguments {
         return;
       }
     } catch (NumberFormatException e) {
-      // Falls through to the one message that both mistakes get.
+      // Fall through to the error below, which also covers values that are out of range.
     }
     throw new IllegalArgumentException(
         "The property '"
@@ -171,10 +171,10 @@ final class PropertyArguments {
             + "'.");
   }
 
-  /// Reads the two forms of `-D`, which have different lengths.
+  /// Parses the two forms of `-D`, which take different numbers of arguments.
   static final class Consumer implements IParameterConsumer {
     @Override
-    @SuppressWarnings("JdkObsolete") // the signature is picocli's
+    @SuppressWarnings("JdkObsolete") // picocli defines this signature
     public void consumeParameters(Stack<String> args, ArgSpec option, CommandSpec command) {
       try {
         PropertyArguments properties = option.getValue();

@@ -148,7 +148,7 @@ public final class PubCommand implements Callable<Integer> {
                 });
   }
 
-  /// Waits for room, or until a message or the connection has failed.
+  /// Waits for free slots in the window. Throws if a message or the connection has failed.
   private void takeWindow(int permits, Run run) throws InterruptedException {
     while (!window.tryAcquire(permits, 100, java.util.concurrent.TimeUnit.MILLISECONDS)) {
       run.checkAlive();

@@ -9,11 +9,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// What happens when a connection is lost: try again with a growing delay (a quarter of a second to
-/// ten seconds), subscribe again, send unacknowledged messages again; or end.
+/// Handles a lost connection. Either ends the command, or reconnects with exponential backoff (250
+/// ms to 10 s), subscribes again and resends unacknowledged messages.
 ///
-/// A connection that never was, a refusal that another attempt would meet again, and a taken-over
-/// session end at once. Owner: the event loop.
+/// The command ends immediately if the first connection attempt fails, if the server's refusal is
+/// permanent, or if the session was taken over. Owner: the event loop.
 final class Reconnection implements MqttClientConnectedListener, MqttClientDisconnectedListener {
   private static final long FIRST_DELAY_MILLIS = 250;
   private static final long LARGEST_DELAY_MILLIS = 10_000;
@@ -30,7 +30,8 @@ final class Reconnection implements MqttClientConnectedListener, MqttClientDisco
     this.notice = notice;
   }
 
-  /// Fails with a [MqttClientException] when the connection is lost for good.
+  /// Returns a future that fails with an [MqttClientException] when the connection is lost
+  /// permanently.
   CompletableFuture<Integer> lost() {
     return lost;
   }

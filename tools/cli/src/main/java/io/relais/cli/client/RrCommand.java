@@ -11,9 +11,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `relais rr`: publishes a request, prints the response and ends.
+/// `relais rr`: publishes a request, prints the response and exits.
 ///
-/// Owner: the main thread; the response is printed on the event loop.
+/// Owner: the main thread; the response arrives on the event loop.
 @Command(
     name = "rr",
     description = "Publishes a request and waits for the response.",

@@ -8,14 +8,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
-/// One connection of one command, from CONNECT to DISCONNECT: turns failures into a sentence and an
-/// exit code, and ends cleanly on Ctrl-C and SIGTERM.
+/// Runs one command's connection from CONNECT to DISCONNECT. Converts failures into an error
+/// message and an exit code, and disconnects cleanly on Ctrl-C and SIGTERM.
 ///
 /// Owner: the main thread; the shutdown hook only disconnects.
 final class Run {
   private static final long DISCONNECT_SECONDS = 2;
 
-  /// What a command does once it has a link. Returns the exit code.
+  /// The work that a command does once it is connected. Returns the exit code.
   interface Work {
     int run(Link link) throws InterruptedException;
   }
@@ -60,7 +60,7 @@ final class Run {
     }
   }
 
-  /// Waits for an answer of the server, or for the end of the connection.
+  /// Waits for a response from the server, and throws if the connection is lost first.
   <T> T await(CompletableFuture<T> response) throws InterruptedException {
     try {
       CompletableFuture.anyOf(response, reconnection.lost()).get();
@@ -71,7 +71,7 @@ final class Run {
     }
   }
 
-  /// @throws MqttClientException if the connection was lost for good
+  /// @throws MqttClientException if the connection was lost permanently
   void checkAlive() throws InterruptedException {
     if (reconnection.lost().isDone()) {
       await(reconnection.lost());
@@ -82,9 +82,9 @@ final class Run {
     return explanation.of(cause);
   }
 
-  /// As [#await], for so many seconds at most; 0 waits for ever.
+  /// Like [#await], but with a timeout in seconds. A timeout of 0 waits forever.
   ///
-  /// @throws MqttClientException with the exit code of a timeout
+  /// @throws MqttClientException with the timeout exit code if the timeout expires
   <T> T await(CompletableFuture<T> response, int seconds) throws InterruptedException {
     if (seconds > 0) {
       try {
@@ -121,7 +121,7 @@ final class Run {
       Thread.currentThread().interrupt();
     }
     System.out.flush();
-    // A shutdown that a signal began would otherwise end with 128 and the signal's number.
+    // After a signal, the JVM would otherwise exit with 128 plus the signal number.
     Runtime.getRuntime().halt(0);
   }
 

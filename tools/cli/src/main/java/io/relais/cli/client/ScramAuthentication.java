@@ -20,18 +20,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Logs in with SCRAM-SHA-256, and accepts the connection only if the signature of the server is
-/// right.
+/// Logs in with SCRAM-SHA-256, and accepts the connection only if the server's signature is valid.
 ///
 /// Owner: the event loop. Each connection begins a new exchange.
-@SuppressWarnings("CheckReturnValue") // the library's builders change themselves
+@SuppressWarnings("CheckReturnValue") // the library's builders are mutable
 final class ScramAuthentication implements Mqtt5EnhancedAuthMechanism {
   private static final String METHOD = "SCRAM-SHA-256";
 
-  /// With fewer, a false server would get a proof that is cheap to crack.
+  /// With fewer iterations, a rogue server would get a proof that is cheap to crack.
   static final int ITERATIONS_MIN = 4_096;
 
-  /// With more, a false server could keep this client busy.
+  /// With more iterations, a rogue server could keep this client busy.
   static final int ITERATIONS_MAX = 1_000_000;
 
   private final String username;
@@ -82,7 +81,8 @@ final class ScramAuthentication implements Mqtt5EnhancedAuthMechanism {
     }
   }
 
-  /// This also fails if the server has skipped its challenge.
+  /// Verifies the server's signature. Verification also fails if the server has skipped its
+  /// challenge.
   @Override
   public CompletableFuture<Boolean> onAuthSuccess(Mqtt5ClientConfig config, Mqtt5ConnAck ack) {
     try {
@@ -104,7 +104,8 @@ final class ScramAuthentication implements Mqtt5EnhancedAuthMechanism {
     return data.map(bytes -> UTF_8.decode(bytes.duplicate()).toString()).orElse("");
   }
 
-  /// The library then ends the connection, and [Explanation] says why.
+  /// Rejects the exchange. The library then closes the connection, and [Explanation] reports the
+  /// reason.
   private static CompletableFuture<Boolean> refusal() {
     return CompletableFuture.completedFuture(false);
   }
@@ -119,7 +120,7 @@ final class ScramAuthentication implements Mqtt5EnhancedAuthMechanism {
     return CompletableFuture.completedFuture(false);
   }
 
-  // What follows also reaches the command as a failed connection, and is told there.
+  // The following events also reach the command as a failed connection, and are reported there.
 
   @Override
   public void onAuthRejected(Mqtt5ClientConfig config, Mqtt5ConnAck ack) {}

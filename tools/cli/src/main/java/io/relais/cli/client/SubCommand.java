@@ -139,7 +139,8 @@ public final class SubCommand implements Callable<Integer> {
 
   private int work(Link link, Run started) throws InterruptedException {
     if (!births
-        .isEmpty()) { // if the server refuses them, each message that lacks its birth says so
+        // if the server refuses these filters, each message without a known birth gets a warning
+        .isEmpty()) {
       var _ = started.await(link.subscribe(births, 0, false));
     }
     if (!topics.isEmpty()) {

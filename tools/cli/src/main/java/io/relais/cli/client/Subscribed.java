@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// What a server has answered to a SUBSCRIBE.
+/// A server's response to a SUBSCRIBE.
 ///
-/// @param codes one for each filter
-/// @param hint what else is known about a refusal: sentences after a space, or nothing
+/// @param codes the reason code for each filter
+/// @param hint additional sentences about a refusal, starting with a space, or an empty string
 record Subscribed(List<String> filters, List<Code> codes, String hint) {
-  /// @param number the granted QoS or, from 128, why the filter was refused
+  /// @param number the granted QoS, or from 128 upward, the reason why the filter was refused
   record Code(int number, String name) {
     boolean isRefusal() {
       return number >= 128;
@@ -24,8 +24,8 @@ record Subscribed(List<String> filters, List<Code> codes, String hint) {
     }
   }
 
-  /// @return a warning if the server has refused some filters; null: it has granted all
-  /// @throws MqttClientException if it has refused all
+  /// @return a warning if the server has refused some filters, or null if it has granted all
+  /// @throws MqttClientException if the server has refused all filters
   @Nullable String check() {
     var refused = new StringJoiner("; to ", "The server refused the subscription to ", "." + hint);
     for (int i = 0; i < codes.size(); i++) {

@@ -17,10 +17,10 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Whom to trust and who we are, in TLS.
+/// The TLS options: the trusted CAs and the client certificate.
 ///
 /// Owner: the main thread.
-@SuppressWarnings("CheckReturnValue") // the library's builders change themselves
+@SuppressWarnings("CheckReturnValue") // the library's builders are mutable
 final class TlsOptions {
   @Option(names = "--tls", description = "Use TLS and trust the CAs in Java's trust store.")
   boolean enabled;
@@ -75,7 +75,7 @@ final class TlsOptions {
     }
   }
 
-  /// @throws MqttClientException naming the file that cannot be used
+  /// @throws MqttClientException if a file cannot be used. The message names the file
   MqttClientSslConfig config(String host) {
     var config = MqttClientSslConfig.builder();
     try {

@@ -3,7 +3,7 @@ package io.relais.cli.client;
 import com.hivemq.client.mqtt.datatypes.MqttTopic;
 import com.hivemq.client.mqtt.datatypes.MqttTopicFilter;
 
-/// Checks of what the user names, before anything is sent.
+/// Validates the topics, filters and QoS that the user has entered, before anything is sent.
 final class Topics {
   private Topics() {}
 

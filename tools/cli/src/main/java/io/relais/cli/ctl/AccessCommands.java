@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-/// Users, accounts, keys, rules, and what was changed. New passwords are RELAIS_NEW_PASSWORD, or
-/// asked for.
+/// The commands for users, accounts, API keys, access rules and the audit log. New passwords are
+/// read from `RELAIS_NEW_PASSWORD` or a prompt.
 final class AccessCommands {
 
   private AccessCommands() {}

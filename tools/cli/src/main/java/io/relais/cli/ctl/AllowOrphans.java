@@ -13,7 +13,7 @@ final class AllowOrphans {
           "Make the change even if it leaves users without a tenant. They are refused until you release them.")
   boolean allowed;
 
-  /// A copy of a query with this option.
+  /// Returns a copy of the query parameters with this option added.
   Map<String, @Nullable Object> addTo(Map<String, ? extends @Nullable Object> query) {
     Map<String, @Nullable Object> all = new LinkedHashMap<>(query);
     if (allowed) {

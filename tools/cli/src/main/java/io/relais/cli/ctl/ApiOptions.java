@@ -35,7 +35,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
-/// Which node is asked, as whom, and how its answer is printed.
+/// The options that select the node to query, the credentials and the output format.
 final class ApiOptions {
   private static final Pattern TIME = Pattern.compile("(\\d{1,9})([smhd])");
 
@@ -80,17 +80,19 @@ final class ApiOptions {
   private @Nullable String password;
   private @Nullable Duration timeout;
 
-  /// What asks in one run of the program.
+  /// The API requests that one invocation of the program makes.
   interface Work {
     void with(ApiClient api) throws IOException;
   }
 
-  /// With the key of RELAIS_KEY, or a session that ends with the work.
+  /// Runs the work with the API key in `RELAIS_KEY`, or else signs in and signs out again
+  /// afterwards.
   int run(Work work) throws IOException {
     return run(work, false);
   }
 
-  /// @param mayStopNode whether the work can stop the node, which then cannot end the session
+  /// @param mayStopNode whether the work can stop the node, in which case a failure to sign out is
+  ///   tolerated
   int run(Work work, boolean mayStopNode) throws IOException {
 
     String key = secret("RELAIS_KEY");
@@ -152,7 +154,8 @@ final class ApiOptions {
     }
   }
 
-  /// Behind what went wrong, which is what is told.
+  /// Signs out after a failure. An error while signing out is only added as suppressed, so that the
+  /// original failure is reported.
   private static void signOut(ApiClient api, Exception failure) {
     try {
       api.call("DELETE", "/api/v1/session", null);
@@ -161,9 +164,9 @@ final class ApiOptions {
     }
   }
 
-  /// Prints a stream, until Ctrl-C.
+  /// Passes the events of a stream to `event` until the user presses Ctrl-C.
   ///
-  /// @throws IOException where the node ends it, with the reason
+  /// @throws IOException if the node ends the stream. The message contains the reason
   void follow(ApiClient api, String path, BiConsumer<String, String> event) throws IOException {
     String[] reason = {""};
     api.listen(
@@ -243,12 +246,12 @@ final class ApiOptions {
     return timeout == null ? client : client.withPatience(timeout);
   }
 
-  /// Gives up on a silent node after this time, instead of after a minute.
+  /// Sets the timeout for a node's response, which is one minute by default.
   void waitAtMost(Duration time) {
     timeout = time;
   }
 
-  /// Of who signs in; asked for once.
+  /// Returns the password of the account that signs in. Prompts at most once.
   String password() throws IOException {
     String known = password;
     if (known == null) {
@@ -257,7 +260,8 @@ final class ApiOptions {
               "Password for " + Objects.requireNonNullElse(user, "admin") + ": ",
               "RELAIS_PASSWORD");
       if (known.isEmpty()) {
-        // The node would count it as a wrong one, and soon refuse the right one as well.
+        // The node would count an empty password as a failed attempt, and would soon refuse the
+        // correct password too.
         throw new IOException("No password. Set RELAIS_PASSWORD or RELAIS_KEY");
       }
       password = known;
@@ -265,7 +269,7 @@ final class ApiOptions {
     return known;
   }
 
-  /// For a user or an account.
+  /// Reads a new password for a user or an account.
   static String newPassword(String whose) throws IOException {
     String given = password("New password for " + whose + ": ", "RELAIS_NEW_PASSWORD");
     if (given.isEmpty()) {
@@ -278,7 +282,7 @@ final class ApiOptions {
     return given;
   }
 
-  /// @param variable of the environment that may have it
+  /// @param variable the environment variable that may contain the password
   private static String password(String prompt, String variable) throws IOException {
     String given = secret(variable);
     return given != null ? given : ask(prompt);
@@ -288,7 +292,8 @@ final class ApiOptions {
     return Optional.ofNullable(System.console()).filter(Console::isTerminal);
   }
 
-  /// On a terminal without echo, else a line of standard input.
+  /// Prompts on the terminal without echo. If there is no terminal, reads a line from standard
+  /// input.
   private static String ask(String prompt) throws IOException {
     Optional<Console> terminal = terminal();
     if (terminal.isPresent()) {
@@ -300,7 +305,7 @@ final class ApiOptions {
     return line == null ? "" : line;
   }
 
-  /// Prints the first items of a list as a table of these fields.
+  /// Fetches the first items of a list, and prints them as a table with the given columns.
   int list(
       String path, Map<String, ? extends @Nullable Object> query, int maxItems, String... columns)
       throws IOException {
@@ -316,7 +321,7 @@ final class ApiOptions {
         });
   }
 
-  /// Prints the beginning of a list, and says so where it is not all.
+  /// Prints the first items of a list, and warns if there are more.
   void print(Lists.First first, String... columns) {
     print(first.items(), columns);
     if (first.more()) {
@@ -324,7 +329,7 @@ final class ApiOptions {
     }
   }
 
-  /// Prints a list as a table of these fields.
+  /// Prints a list as a table with the given columns.
   void print(JsonNode list, String... columns) {
     PrintWriter out = command.commandLine().getOut();
     if (json) {
@@ -335,7 +340,7 @@ final class ApiOptions {
     out.flush();
   }
 
-  /// Prints one thing, a line for each field.
+  /// Prints a single object, with one line per field.
   void print(@Nullable JsonNode item) {
     PrintWriter out = command.commandLine().getOut();
     if (item == null) {
@@ -349,7 +354,7 @@ final class ApiOptions {
     out.flush();
   }
 
-  /// Prints what came of a call: as JSON, or as this sentence.
+  /// Prints the result of a request: as JSON with `--json`, and otherwise as the given sentence.
   void tell(JsonNode result, String sentence) {
     if (json) {
       print(result);
@@ -358,7 +363,7 @@ final class ApiOptions {
     }
   }
 
-  /// Prints an explanation, a line for each step.
+  /// Prints an explanation, with one line per step.
   void explain(JsonNode explanation) {
     PrintWriter out = command.commandLine().getOut();
     if (json) {
@@ -376,7 +381,8 @@ final class ApiOptions {
     }
   }
 
-  /// Prints text or JSON, which may quote clients.
+  /// Prints text or JSON with control characters escaped, because it may contain input from
+  /// clients.
   void println(String text) {
     PrintWriter out = command.commandLine().getOut();
     out.println(Printable.escaped(text));
@@ -389,14 +395,16 @@ final class ApiOptions {
     err.flush();
   }
 
-  /// Says nothing if the file is a stream, where that could end up among its bytes.
+  /// Prints the size of an output file. Prints nothing if the file is a stream, because the message
+  /// could end up in the stream's data.
   void printFileSize(Path file) throws IOException {
     if (!FileArguments.isStream(file)) {
       say("%s: %,d bytes".formatted(file, Files.size(file)));
     }
   }
 
-  /// The value of a variable, or the text of the file that `VARIABLE_FILE` names.
+  /// Returns the value of an environment variable, or else the content of the file that
+  /// `VARIABLE_FILE` names.
   static @Nullable String secret(String variable) throws IOException {
     String file = System.getenv(variable + "_FILE");
     return file == null || System.getenv(variable) != null

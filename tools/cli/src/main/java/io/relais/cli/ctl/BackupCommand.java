@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `relais store backup`: a copy of what a running node keeps, through its API.
+/// `relais store backup`: downloads a backup of a running node's data through its API.
 @Command(
     name = "backup",
     mixinStandardHelpOptions = true,

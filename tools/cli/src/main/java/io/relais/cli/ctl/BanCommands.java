@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-/// Who may not connect.
+/// The commands for bans, which keep clients from connecting.
 @Command(
     name = "bans",
     mixinStandardHelpOptions = true,

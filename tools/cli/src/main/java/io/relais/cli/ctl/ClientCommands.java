@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Clients and what they subscribed.
+/// The commands for clients and their subscriptions.
 final class ClientCommands {
   private static final String ONE = "/api/v1/clients/{}";
 

@@ -110,7 +110,8 @@ final class ClusterCommands implements Callable<Integer> {
               undo ? "DELETE" : "PUT",
               ApiClient.path("/api/v1/nodes/{}/drain", Map.of(), node),
               null);
-          // A node that has stepped aside still refuses clients after its drain has ended.
+          // Report only the end of the drain, because a node that has stepped aside still refuses
+          // clients afterwards.
           apiOptions.say(undo ? "The drain of " + node + " has ended." : node + " is draining.");
         });
   }

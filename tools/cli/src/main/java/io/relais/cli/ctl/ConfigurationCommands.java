@@ -25,7 +25,7 @@ import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
 
-/// The configuration of a running node.
+/// The commands that show and change the configuration of a running node.
 @Command(
     name = "config",
     mixinStandardHelpOptions = true,
@@ -37,7 +37,7 @@ final class ConfigurationCommands implements Callable<Integer> {
 
   @Spec CommandSpec spec = CommandSpec.create();
 
-  /// Only says what would happen.
+  /// The `--dry-run` option, which only shows what would change.
   static final class DryRun {
     @Option(names = "--dry-run", description = "Only show errors, or what would change.")
     boolean only;

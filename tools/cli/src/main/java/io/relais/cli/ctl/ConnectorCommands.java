@@ -6,7 +6,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// Bridges and sources.
+/// The commands for bridges and sources.
 final class ConnectorCommands {
   private ConnectorCommands() {}
 

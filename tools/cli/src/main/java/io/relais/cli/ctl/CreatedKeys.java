@@ -8,7 +8,7 @@ import java.util.Map;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
-/// What happens to the API keys that a removed key or account has created.
+/// Removes an API key or an account, and revokes or reports the API keys that it has created.
 final class CreatedKeys {
   @Option(
       names = "--revoke-keys",
@@ -16,10 +16,11 @@ final class CreatedKeys {
           "Also remove all API keys that this account or key created, directly or through other keys.")
   boolean revokes;
 
-  /// @param creator like `key:ID`
+  /// @param creator the key or account as the API names a creator, like `key:ID`
   void remove(ApiOptions apiOptions, ApiClient api, String path, String id, String creator)
       throws IOException {
-    List<String> created = list(apiOptions, api, creator); // first, because a key can remove itself
+    // list first, because the key in use may be the one that is removed
+    List<String> created = list(apiOptions, api, creator);
     api.call(
         "DELETE", ApiClient.path(path, revokes ? Map.of("revokeKeys", true) : Map.of(), id), null);
     apiOptions.say("removed");
@@ -42,7 +43,7 @@ final class CreatedKeys {
           .valueStream()
           .map(key -> key.get("name").asString() + " (" + key.get("id").asString() + ")")
           .toList();
-    } catch (ApiFailure e) { // a key may lack keys:read
+    } catch (ApiFailure e) { // the key in use may lack the keys:read scope
       apiOptions.warn("cannot list the API keys it created: " + e.getMessage());
       return List.of();
     }

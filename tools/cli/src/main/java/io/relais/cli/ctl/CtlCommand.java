@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
       "Run 'relais ctl help COMMAND' for more about a command."
     })
 public final class CtlCommand implements Callable<Integer> {
-  /// In the order of the help.
+  /// The subcommands, in the order in which the help lists them.
   private static final List<Class<?>> COMMANDS =
       List.of(
           NodeCommands.Nodes.class,
@@ -73,9 +73,11 @@ public final class CtlCommand implements Callable<Integer> {
 
   private CtlCommand() {}
 
-  /// Reading the options of all subcommands takes longer than most of them run.
+  /// Builds the `ctl` command with only the subcommands that are needed. Loading the options of all
+  /// subcommands takes longer than running most of them.
   ///
-  /// @param word the argument after `ctl`. If it names a subcommand, the others are left out
+  /// @param word the argument after `ctl`. If it names a subcommand, the other subcommands are not
+  ///   loaded
   public static CommandLine of(String word) {
     List<Class<?>> needed =
         COMMANDS.stream()
@@ -99,7 +101,8 @@ public final class CtlCommand implements Callable<Integer> {
     return command.name().equals(word) || List.of(command.aliases()).contains(word);
   }
 
-  /// People write `ctl --url URL clients`, but the options belong to the subcommand.
+  /// Moves leading options after the subcommand. Users write `ctl --url URL clients`, but the
+  /// options belong to the subcommand.
   private static void moveOptionsToTheEnd(List<String> words) {
     if (words.isEmpty() || !words.getFirst().startsWith("-")) {
       return;

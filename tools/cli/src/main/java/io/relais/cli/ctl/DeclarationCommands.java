@@ -155,7 +155,7 @@ final class DeclarationCommands {
     }
 
     private void write(ObjectNode all) throws IOException {
-      all.withObjectProperty("users"); // so that even a new node gives something to apply
+      all.withObjectProperty("users"); // so that even the export of a new node can be applied
       if (FileArguments.isStream(folder)) {
         write(folder, all);
         return;

@@ -23,7 +23,7 @@ import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.dataformat.yaml.YAMLFactory;
 import tools.jackson.dataformat.yaml.YAMLParser;
 
-/// Joins YAML files into one declaration, and remembers where each value stands.
+/// Merges YAML files into one declaration, and records the file and line of each value.
 ///
 /// Owner: one command.
 final class DeclarationFiles {
@@ -33,7 +33,8 @@ final class DeclarationFiles {
   private final Map<String, String> places = new HashMap<>();
   private final Map<String, String> environment;
 
-  /// @param path a file, or a folder. Its hidden files and folders are left out
+  /// @param path a file, or a folder that is read recursively. Files and subfolders whose names
+  ///   start with a dot are skipped
   DeclarationFiles(Path path, Map<String, String> environment) throws IOException {
     this.environment = environment;
     readAll(path);
@@ -48,7 +49,8 @@ final class DeclarationFiles {
     return all;
   }
 
-  /// The file and line of a field like `users.ann.groups[0]`, or of the nearest one around it.
+  /// Prefixes a field path like `users.ann.groups[0]` with its file and line, or with those of the
+  /// nearest enclosing field.
   String placeOf(String field) {
     for (int end = field.length();
         end > 0;
@@ -131,7 +133,7 @@ final class DeclarationFiles {
     }
   }
 
-  /// @param before what earlier files have for it
+  /// @param before the field's value from earlier files, or null
   private JsonNode value(YAMLParser parser, Path file, String field, @Nullable JsonNode before)
       throws IOException {
     if (parser.isCurrentAlias()) {
@@ -165,7 +167,8 @@ final class DeclarationFiles {
         : scalar(parser.currentToken(), parser.getString());
   }
 
-  /// A number stays text if it would not be written the same again, like the password `1.50`.
+  /// Converts a YAML scalar to JSON. A number is kept as a string if parsing would change how it is
+  /// written, as with the password `1.50`.
   private JsonNode scalar(JsonToken token, String text) {
     if (token != JsonToken.VALUE_STRING
         && text.matches("true|false|-?(0|[1-9]\\d{0,18})(\\.\\d{1,20})?(E-?\\d{1,3})?")) {
@@ -196,7 +199,8 @@ final class DeclarationFiles {
     }
   }
 
-  /// The node knows groups only as a field of users.
+  /// Moves the `groups` section into the users, because the node only knows groups as a field of
+  /// each user.
   private void addGroups() throws IOException {
     JsonNode groups = requireNonNullElse(all.remove("groups"), all.objectNode());
     if (!groups.isObject() || !groups.valueStream().allMatch(JsonNode::isArray)) {

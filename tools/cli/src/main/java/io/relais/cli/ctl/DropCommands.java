@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// What was not delivered.
+/// The commands that list dropped messages.
 @Command(
     name = "drops",
     mixinStandardHelpOptions = true,

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// Tells why a query of the history found nothing, and what exists instead.
+/// Explains why a history query returned nothing, and lists what exists instead.
 final class EmptyQuery {
   private static final int NAMES_MAX = 30;
 
@@ -46,7 +46,7 @@ final class EmptyQuery {
   }
 
   private static String lacks(String owner, String kind, String requested, List<String> known) {
-    // Devices choose these names, and must not control the terminal.
+    // Devices choose these names, so remove control characters before printing them.
     String listed =
         known.stream().limit(NAMES_MAX).collect(Collectors.joining(", ")).replaceAll("\\p{C}", "?");
     return "%s has no %s '%s'; it has %s%s"

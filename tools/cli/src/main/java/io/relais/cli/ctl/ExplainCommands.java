@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
-/// What would happen, and why.
+/// The commands that explain what would happen to a message, a subscription or a client, and why.
 final class ExplainCommands {
 
   private ExplainCommands() {}

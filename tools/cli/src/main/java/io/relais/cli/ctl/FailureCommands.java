@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 final class FailureCommands {
   private FailureCommands() {}
 
-  /// The parent command has the name of its list in the API.
+  /// Builds the API path. The parent command has the same name as its collection in the API.
   private static String path(CommandSpec command, Map<String, ?> query, String name) {
     return ApiClient.path("/api/v1/{}/{}/{}", query, command.parent().name(), name, command.name());
   }

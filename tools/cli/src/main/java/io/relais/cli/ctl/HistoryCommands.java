@@ -33,7 +33,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The values that telemetry rules have stored.
+/// The commands for the history, which holds the values that data rules have stored.
 @Command(
     name = "history",
     mixinStandardHelpOptions = true,
@@ -45,7 +45,7 @@ final class HistoryCommands implements Callable<Integer> {
 
   @Spec CommandSpec spec = CommandSpec.create();
 
-  /// Selects series.
+  /// The option that selects series by their tags.
   static final class Tags {
     @Option(
         names = "--tag",
@@ -62,7 +62,7 @@ final class HistoryCommands implements Callable<Integer> {
     }
   }
 
-  /// Selects times, and how values are combined.
+  /// The options that select a time range and how values are aggregated.
   static final class Range {
     @Option(
         names = "--from",
@@ -459,7 +459,7 @@ final class HistoryCommands implements Callable<Integer> {
     return rules.at("/items/0/definition/database").asBoolean(false);
   }
 
-  /// Selects values within series.
+  /// The options that select which values of a series to delete.
   static final class DeletedRange {
     @Option(
         names = "--from",

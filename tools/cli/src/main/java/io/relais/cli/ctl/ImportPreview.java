@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
-/// Says how a node reads a file for the history.
+/// Describes how a node parses a file that is imported into the history.
 final class ImportPreview {
   private ImportPreview() {}
 
@@ -34,7 +34,8 @@ final class ImportPreview {
     return lines;
   }
 
-  /// Names what is not kept, because the user may delete the file next.
+  /// Summarizes an import. The summary mentions the points that are not kept, because the user may
+  /// delete the file afterwards.
   static String counts(JsonNode result) {
     long points = result.path("points").asLong();
     long skipped = result.path("skipped").asLong(0);

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 
-/// `relais ctl influxdb`, for the move from InfluxDB 1.
+/// `relais ctl influxdb`, for migrating from InfluxDB 1.
 @Command(
     name = "influxdb",
     mixinStandardHelpOptions = true,
@@ -44,7 +44,7 @@ import tools.jackson.databind.node.ArrayNode;
 final class InfluxDbCommands implements Callable<Integer> {
   @Spec CommandSpec spec = CommandSpec.create();
 
-  /// Where InfluxDB is.
+  /// The options that select the InfluxDB server and the retention policy.
   static final class Source {
     @Spec(Spec.Target.MIXEE)
     CommandSpec command = CommandSpec.create();
@@ -91,7 +91,7 @@ final class InfluxDbCommands implements Callable<Integer> {
       return database;
     }
 
-    /// Standard output can be the export.
+    /// Prints to standard error, because the export may be written to standard output.
     void report(String text) {
       PrintWriter err = command.commandLine().getErr();
       err.println(Printable.escaped(text));

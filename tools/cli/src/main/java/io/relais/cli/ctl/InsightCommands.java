@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 
-/// What a node measures, who is slow, what waits, and what is wrong.
+/// The commands for monitoring: metrics, slow subscribers, topics, sessions, delayed messages and
+/// alarms.
 final class InsightCommands {
   private static final String SLOW = "/api/v1/slow-subscribers";
   private static final String COUNTS = "/api/v1/topic-metrics";

@@ -8,11 +8,11 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// JSON that people write.
+/// Reads JSON files that users have written.
 final class JsonFile {
   private JsonFile() {}
 
-  /// @throws IOException with a sentence, where it holds no list
+  /// @throws IOException if the file does not contain a list. The message is meant for the user
   static JsonNode list(Path file) throws IOException {
     JsonNode list = read(file);
     if (!list.isArray()) {

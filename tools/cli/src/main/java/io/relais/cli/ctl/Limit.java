@@ -2,7 +2,7 @@ package io.relais.cli.ctl;
 
 import picocli.CommandLine.Option;
 
-/// How much of a list is asked for.
+/// The option that limits how many items of a list are requested.
 final class Limit {
   @Option(
       names = {"-n", "--limit"},

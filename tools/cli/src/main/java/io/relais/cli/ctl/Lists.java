@@ -16,16 +16,16 @@ final class Lists {
 
   private Lists() {}
 
-  /// @param more whether the node has more of them
+  /// @param more whether the node has more items
   record First(ArrayNode items, boolean more) {}
 
-  /// All items.
+  /// Fetches all items of a list.
   static ArrayNode all(ApiClient api, String path, Map<String, ? extends @Nullable Object> query)
       throws IOException {
     return first(api, path, query, ALL).items();
   }
 
-  /// The first items.
+  /// Fetches the first items of a list, up to `maxItems`.
   static First first(
       ApiClient api, String path, Map<String, ? extends @Nullable Object> query, int maxItems)
       throws IOException {

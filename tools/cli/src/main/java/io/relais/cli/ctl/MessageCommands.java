@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-/// Publishing, listening, retained messages.
+/// The commands for publishing, subscribing and retained messages.
 final class MessageCommands {
   private MessageCommands() {}
 

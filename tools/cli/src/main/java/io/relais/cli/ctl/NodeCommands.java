@@ -7,13 +7,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// Nodes and listeners.
+/// The commands for nodes and listeners.
 final class NodeCommands {
 
   private NodeCommands() {}
 
   static int list(ApiOptions options) throws IOException {
-    // Operators ask this during a failure, and can ask another node instead.
+    // Use a short timeout, because operators run this during an outage and can query another node
+    // instead.
     options.waitAtMost(Duration.ofSeconds(10));
     return options.list(
         "/api/v1/nodes",

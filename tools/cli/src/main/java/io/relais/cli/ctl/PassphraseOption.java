@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The passphrase of a backup. An argument would show in the list of processes.
+/// The option for a backup's passphrase. The passphrase cannot be given as an argument, because it
+/// would be visible in the process list.
 public final class PassphraseOption {
   private static final int BYTES_MAX = 4_096;
 
@@ -20,7 +21,7 @@ public final class PassphraseOption {
               + " RELAIS_PASSPHRASE.")
   @Nullable Path file;
 
-  /// @return null if there is none
+  /// @return the passphrase, or null if none was given
   public @Nullable String read() throws IOException {
     return file == null ? ApiOptions.secret("RELAIS_PASSPHRASE") : read(file);
   }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Queues and streams.
+/// The commands for queues and streams.
 final class QueueCommands {
   private QueueCommands() {}
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import tools.jackson.databind.JsonNode;
 
-/// Tells the operator after a change how much of the history a shorter retention will delete.
+/// Warns the operator, after a change, how much of the history a shorter retention will delete.
 final class RetentionWarnings {
   static final String PATH = HistoryCommands.PATH + "pending-deletions";
 
@@ -17,7 +17,7 @@ final class RetentionWarnings {
 
   private RetentionWarnings() {}
 
-  /// Never fails, because the change has been made.
+  /// Prints the warnings. Never fails, because the change has already been made.
   static void print(ApiOptions options, ApiClient api) {
     try {
       // Each node of a cluster lists its own history.
@@ -33,7 +33,8 @@ final class RetentionWarnings {
                 .formatted(byMeasurement.size() - PRINTED_MAX));
       }
     } catch (IOException | ApiFailure e) {
-      // An older node lacks the endpoint, and an API key may lack its scope. The alarm remains.
+      // An older node lacks the endpoint, and an API key may lack the required scope. The alarm
+      // still warns the operator.
       Problem problem = e instanceof ApiFailure refusal ? refusal.problem() : null;
       if (problem == null || !List.of(403, 404).contains(problem.status())) {
         options.warn(

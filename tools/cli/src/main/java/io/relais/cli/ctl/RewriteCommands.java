@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 
-/// How topics are rewritten.
+/// The commands for the rules that rewrite topics.
 @Command(
     name = "rewrite",
     mixinStandardHelpOptions = true,

@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// A rule from a file, from options, or from both.
+/// The options that define a data rule, either directly, with a file, or both.
 final class RuleOptions {
   private static final long NEVER_SECONDS = 0xFFFF_FFFFL;
 

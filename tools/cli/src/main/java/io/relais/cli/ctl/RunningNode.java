@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/// The node that `relais doctor` asks. It signs in as `relais ctl` does.
+/// The options that select a running node for `relais doctor` to query. Signing in works as in
+/// `relais ctl`.
 public final class RunningNode {
   @Option(
       names = "--url",
@@ -51,7 +52,7 @@ public final class RunningNode {
             api.call("GET", "/api/v1/configuration/warnings", null, ConfigurationWarnings.class)
                 .warnings()
                 .forEach(onWarning);
-          } catch (ApiFailure e) { // an older node, or a key without this scope
+          } catch (ApiFailure e) { // an older node, or an API key without the required scope
             onWarning.accept("the configuration was not checked: " + e.getMessage());
           }
         });

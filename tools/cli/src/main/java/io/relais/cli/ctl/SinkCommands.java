@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.NullNode;
 
-/// Destinations of telemetry rules.
+/// The commands for sinks, which are the destinations of data rules.
 @Command(
     name = "sinks",
     subcommands = {FailureCommands.Last.class, FailureCommands.Skip.class},

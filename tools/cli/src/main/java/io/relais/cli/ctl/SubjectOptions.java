@@ -4,7 +4,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Whose message or subscription is explained.
+/// The options that identify the client whose message or subscription is explained.
 final class SubjectOptions {
   @Option(names = "--client", paramLabel = "CLIENT", description = "Client ID.")
   @Nullable String client;
@@ -29,7 +29,7 @@ final class SubjectOptions {
     body.put("clientId", client);
     body.put("username", username);
     body.put("address", address);
-    if (listener != null) { // earlier releases refuse the field
+    if (listener != null) { // earlier releases reject this field
       body.put("listener", listener);
     }
   }

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/// Answers of the API for people: columns as wide as what stands in them.
+/// Prints API responses as human-readable tables, with each column as wide as its content.
 public final class Table {
   private static final int WIDTH_MAX = 60;
   private static final String GAP = "  ";
@@ -28,7 +28,7 @@ public final class Table {
     align(out, rows);
   }
 
-  /// Prints rows that are arrays, without shortening their values.
+  /// Prints rows that are JSON arrays, without truncating their values.
   static void printRows(PrintWriter out, JsonNode titles, JsonNode rows) {
     align(
         out,
@@ -65,7 +65,7 @@ public final class Table {
             });
   }
 
-  /// `queuedMessages` is `queued messages`.
+  /// Converts a field name to a column title: `queuedMessages` becomes `queued messages`.
   private static String title(String field) {
     return Printable.line(field)
         .replaceAll("([A-Z])", " $1")
@@ -73,7 +73,7 @@ public final class Table {
         .toLowerCase(Locale.ROOT);
   }
 
-  /// @param last of its row, which may be as long as it is
+  /// @param last whether this is the last cell of its row, which is never truncated
   private static String cell(JsonNode value, boolean last) {
     String text = value.isMissingNode() ? "" : text(value);
     return last || text.length() <= WIDTH_MAX ? text : text.substring(0, WIDTH_MAX - 1) + "…";

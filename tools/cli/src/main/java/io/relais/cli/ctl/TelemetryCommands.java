@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Data rules, which turn messages into points.
+/// The commands for data rules, which convert messages into points.
 @Command(
     name = "data-rules",
     aliases = "telemetry",

@@ -6,7 +6,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// Services that are told what happens.
+/// The commands for webhooks, which notify other services of events.
 @Command(
     name = "webhooks",
     subcommands = {FailureCommands.Last.class, FailureCommands.Skip.class},

@@ -17,22 +17,24 @@ import tools.jackson.databind.JsonNode;
 
 /// Exports and counts the values in one retention policy of InfluxDB 1.
 ///
-/// It queries each measurement on its own, and names the type of each field. `SELECT * FROM /.*/`
-/// would drop the strings of every field name that has numbers in another measurement or shard.
+/// Each measurement is queried separately, with an explicit type for each field. `SELECT * FROM
+/// /.*/` would drop the string values of every field that is numeric in another measurement or
+/// shard.
 ///
 /// Owner: one thread.
 public final class InfluxDatabase {
   /// @param newestNanos the time of the last value
   public record Count(long values, long newestNanos) {}
 
-  /// @param type as in `SHOW FIELD KEYS`
+  /// @param type the type as `SHOW FIELD KEYS` reports it
   private record Field(String name, String type) {
     String reference() {
       return identifier(name) + "::" + type;
     }
   }
 
-  /// InfluxDB opens a cursor for each series, field and shard of a query at once.
+  /// A measurement with more fields than this is queried in parts, because InfluxDB opens the
+  /// cursors for all series, fields and shards of a query at the same time.
   private static final int UNDIVIDED_FIELDS_MAX = 20;
 
   private static final Pattern SPECIAL_IN_TAGS = Pattern.compile("[, =]");
@@ -43,7 +45,7 @@ public final class InfluxDatabase {
   private final String retentionPolicy;
   private final List<String> otherPolicies = new ArrayList<>();
 
-  /// @param retentionPolicy null: the default one
+  /// @param retentionPolicy the retention policy to read, or null for the database's default policy
   public InfluxDatabase(InfluxServer server, @Nullable String retentionPolicy) throws IOException {
     this.server = server;
     String chosen = retentionPolicy;
@@ -104,8 +106,9 @@ public final class InfluxDatabase {
     return points[0];
   }
 
-  /// Leaves out points in the future, because the range would then include the points that Relais
-  /// has received since the switch.
+  /// Counts the values of a measurement, up to its newest point that is not in the future. Future
+  /// points are excluded because the time range would otherwise include the points that Relais has
+  /// received since the switch from InfluxDB.
   public Count count(String measurement) throws IOException {
     List<Field> fields = fields(measurement);
     List<String> parts = fields.isEmpty() ? List.of() : parts(measurement, fields);
@@ -133,7 +136,8 @@ public final class InfluxDatabase {
     return new Count(values, newestNanos);
   }
 
-  /// Conditions that divide the series of a wide measurement, so that InfluxDB needs little memory.
+  /// Returns WHERE conditions that partition the series of a measurement with many fields, so that
+  /// InfluxDB needs little memory.
   private List<String> parts(String measurement, List<Field> fields) throws IOException {
     if (fields.size() <= UNDIVIDED_FIELDS_MAX) {
       return List.of("true");
@@ -145,7 +149,7 @@ public final class InfluxDatabase {
           .computeIfAbsent(row.get(0).asString(), _ -> new ArrayList<>(List.of("")))
           .add(row.get(1).asString());
     }
-    // A name that is also a field is ambiguous in a condition.
+    // A tag with the same name as a field would be ambiguous in a condition.
     fields.forEach(field -> valuesByTag.remove(field.name));
     return valuesByTag.entrySet().stream()
         .filter(tag -> tag.getValue().stream().allMatch(InfluxDatabase::isSafeInCondition))
@@ -160,14 +164,16 @@ public final class InfluxDatabase {
         .orElse(List.of("true"));
   }
 
-  /// Invalid UTF-8 arrives as U+FFFD, which would match no series.
+  /// Whether a tag value can be used in a condition. InfluxDB returns invalid UTF-8 as U+FFFD,
+  /// which would match no series.
   private static boolean isSafeInCondition(String value) {
     return value
         .chars()
         .noneMatch(character -> character < ' ' || character == '\\' || character == 0xFFFD);
   }
 
-  /// A field can have another type in each shard.
+  /// Returns the fields of a measurement. A field can appear more than once, because it can have a
+  /// different type in each shard.
   private List<Field> fields(String measurement) throws IOException {
     List<Field> fields =
         server.rows("SHOW FIELD KEYS FROM " + source(measurement)).stream()

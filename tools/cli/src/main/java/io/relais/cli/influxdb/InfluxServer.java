@@ -37,21 +37,21 @@ public final class InfluxServer implements AutoCloseable {
   private final String database;
   private final @Nullable String credentials;
 
-  /// @param credentials like `user:password`; null: the server needs none
+  /// @param credentials the credentials as `user:password`, or null if the server needs none
   public InfluxServer(URI url, String database, @Nullable String credentials) {
     this.url = url;
     this.database = database;
     this.credentials = credentials;
   }
 
-  /// The rows of a small result.
+  /// Runs a query and returns all rows. Use this only for small results.
   List<JsonNode> rows(String query) throws IOException {
     List<JsonNode> rows = new ArrayList<>();
     query(query, series -> series.path("values").forEach(rows::add));
     return rows;
   }
 
-  /// @throws IOException also if the result is incomplete
+  /// @throws IOException if the query fails or the result is incomplete
   void query(String query, SeriesReader reader) throws IOException {
     HttpResponse<InputStream> response = send(query);
     try (InputStream body = response.body()) {

@@ -1,4 +1,4 @@
-/// Reads a database of a running InfluxDB 1, to move it to Relais.
+/// Reads a database from a running InfluxDB 1 server, to migrate it to Relais.
 @NullMarked
 package io.relais.cli.influxdb;
 

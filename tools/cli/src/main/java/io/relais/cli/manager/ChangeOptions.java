@@ -22,7 +22,7 @@ final class ChangeOptions {
       description = "How long a node may take to start and catch up (default: ${DEFAULT-VALUE}).")
   int timeout = TIMEOUT_SECONDS;
 
-  /// Lets the user type a name, if there is a terminal.
+  /// Asks the user to confirm by typing a name, if there is a terminal.
   void confirm(String consequence, String name) throws IOException {
     Console console = Terminal.console();
     if (console != null
@@ -33,7 +33,7 @@ final class ChangeOptions {
     }
   }
 
-  /// The words of another command for the same group.
+  /// Returns the arguments for running another manager command on the same group.
   List<String> command(String name) throws IOException {
     List<String> words = new ArrayList<>(List.of("manager", name, "--group", group.files().name()));
     if (group.yes) {

@@ -26,9 +26,10 @@ final class DashboardOptions {
           "In a cloud, the networks that the firewall admits to the dashboard, like 203.0.113.0/24.")
   List<String> networks = List.of();
 
-  /// Asks for the networks if the group needs them, and there is a terminal.
+  /// Returns the networks that may reach the dashboard. Prompts for them if the group needs them
+  /// and there is a terminal.
   ///
-  /// @return an empty list keeps the networks of the group
+  /// @return the networks, or an empty list to keep the group's current networks
   List<String> networksFor(Group group, boolean mayAsk) {
     if (access == null && !networks.isEmpty()) {
       throw new InvalidInputException("--dashboard-from needs --dashboard https");

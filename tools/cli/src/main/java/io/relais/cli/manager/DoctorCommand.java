@@ -18,8 +18,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `relais doctor`: the checks that the manager runs before an installation. If a node runs
-/// already, it can also say how long its fleet needs to return.
+/// `relais doctor`: runs the same checks as the manager does before an installation. If a node is
+/// already running, the command can also estimate how long its devices need to log in again after a
+/// restart.
 @Command(
     name = "doctor",
     mixinStandardHelpOptions = true,

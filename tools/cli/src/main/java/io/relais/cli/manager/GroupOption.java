@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The options that all commands of the manager have.
+/// The options that all manager commands share.
 final class GroupOption {
   @Option(
       names = {"-g", "--group"},

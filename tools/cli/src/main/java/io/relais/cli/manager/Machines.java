@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// The options that name new instances.
+/// The options that specify new instances, either by number or by host.
 final class Machines {
   @Option(
       names = "--instances",

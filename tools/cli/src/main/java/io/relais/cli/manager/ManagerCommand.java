@@ -82,10 +82,11 @@ public final class ManagerCommand implements Callable<Integer> {
   @Spec CommandSpec spec = CommandSpec.create();
   private final String version;
 
-  /// The words of the command that continues after a failure; null: there is none, or no need.
+  /// The arguments of the command that resumes the work after a failure, or null if there is no
+  /// such command or none is needed.
   private volatile @Nullable List<String> resume;
 
-  /// What else may help after a failure.
+  /// Additional advice to print after a failure.
   private volatile String alternative = "";
 
   private ManagerCommand(String version) {
@@ -223,7 +224,7 @@ public final class ManagerCommand implements Callable<Integer> {
           alternative = machines.hosts.isEmpty() ? "" : IF_MISTYPED;
           group.onSave(
               () -> {
-                resume = apply; // adding again would create even more instances
+                resume = apply; // repeating `add` would create even more instances
                 alternative = "";
               });
           group.apply();
@@ -273,7 +274,8 @@ public final class ManagerCommand implements Callable<Integer> {
     change(
         options,
         group -> {
-          if (instance == null) { // next time, another one may be the last
+          // name the instance explicitly, because a different one may be the last on the next run
+          if (instance == null) {
             resume = Stream.concat(requireNonNull(resume).stream(), Stream.of(name)).toList();
           }
           group.remove(name, force);
@@ -606,7 +608,7 @@ public final class ManagerCommand implements Callable<Integer> {
     }
   }
 
-  // ---- for all commands
+  // ---- helpers for all commands
 
   private static List<String> orAll(@Nullable List<String> names) {
     return names == null ? List.of() : names;
@@ -619,7 +621,8 @@ public final class ManagerCommand implements Callable<Integer> {
         new ManagedGroup.Options(version, Duration.ZERO, false));
   }
 
-  /// After a failure, says what failed, what was done, and how to continue.
+  /// Applies a change to a group. After a failure, reports what failed, what was done, and how to
+  /// continue.
   private void change(ChangeOptions options, Change change) throws IOException {
     GroupFiles files = options.group.files();
     var terminal =
@@ -653,7 +656,8 @@ public final class ManagerCommand implements Callable<Integer> {
       throw e;
     } catch (IOException | ApiFailure e) {
       if (options.dryRun) {
-        throw new IOException(e.getMessage(), e); // nothing was begun, so nothing can continue
+        // nothing was started, so there is nothing to resume
+        throw new IOException(e.getMessage(), e);
       }
       String done =
           terminal.steps() == 0
@@ -670,7 +674,7 @@ public final class ManagerCommand implements Callable<Integer> {
     return words == null ? "" : "\nTo continue, run: " + program() + " " + Programs.quoted(words);
   }
 
-  /// How the user has called this program.
+  /// Returns the command with which the user has started this program.
   static String program() {
     return System.getProperty("relais.source") == null ? "relais" : "./relais";
   }

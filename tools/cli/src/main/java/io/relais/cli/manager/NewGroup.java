@@ -166,7 +166,8 @@ final class NewGroup {
         module == null ? null : module.toAbsolutePath().normalize().toString(), values);
   }
 
-  /// Scripts that do not know `--devices` expect the ports without TLS too.
+  /// Defaults to both TLS and plain ports where the provider would default to TLS, because scripts
+  /// that predate `--devices` expect the plain ports too.
   private Group.@Nullable Devices devices() {
     return devices == null && Group.usualDevices(provider(), image) != null
         ? Group.Devices.BOTH

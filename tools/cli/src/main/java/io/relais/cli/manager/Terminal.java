@@ -14,15 +14,15 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Shows the steps of the manager as lines. A terminal also has a last line with the step that is
-/// running.
+/// Prints the manager's steps, one per line. On a terminal, the last line also shows the steps that
+/// are currently running.
 ///
-/// Owner: its lock.
+/// Owner: guarded by its monitor.
 final class Terminal implements Dialog {
   private static final String CLEAR_LINE = "\r\033[K";
   private static final int WIDTH = 78;
 
-  /// What it shows of steps.
+  /// What is printed about the steps.
   enum Shows {
     PLAN,
     PROGRESS,
@@ -44,7 +44,7 @@ final class Terminal implements Dialog {
     this.mayAsk = mayAsk;
   }
 
-  /// Null if there is no terminal.
+  /// Returns the console, or null if there is no terminal.
   static @Nullable Console console() {
     return Optional.ofNullable(System.console()).filter(Console::isTerminal).orElse(null);
   }
@@ -91,7 +91,8 @@ final class Terminal implements Dialog {
     return String.valueOf(console.readLine("Apply this plan? [y/N] ")).strip().matches("(?i)y|yes");
   }
 
-  /// Prints the last line. Steps that fail because of Ctrl-C must not appear below it.
+  /// Prints a final line and suppresses all later output. Steps that fail because of Ctrl-C must
+  /// not appear below that line.
   synchronized void endWith(String line) {
     running.clear();
     tell(line);
@@ -127,7 +128,7 @@ final class Terminal implements Dialog {
   }
 
   private @Nullable String secret(String variable, String prompt) {
-    synchronized (answers) { // not the lock of this object, which Ctrl-C needs
+    synchronized (answers) { // not this object's monitor, which the Ctrl-C handler needs
       String known = answers.getOrDefault(variable, System.getenv(variable));
       if (known != null || console == null || !mayAsk) {
         return known;

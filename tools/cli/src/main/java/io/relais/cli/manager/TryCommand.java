@@ -28,10 +28,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// `relais cluster try`: a local group of the manager that lives as long as the command, and what
-/// to do with it. A node that is killed starts again.
+/// `relais cluster try`: runs a local manager group for as long as the command runs, and suggests
+/// things to try with it. A node that is killed is restarted.
 ///
-/// Owner: the main thread. At the end, the JVM's shutdown thread interrupts it and waits for it.
+/// Owner: the main thread. On exit, the JVM's shutdown thread interrupts the main thread and waits
+/// for it.
 @Command(
     name = "try",
     mixinStandardHelpOptions = true,
@@ -72,7 +73,8 @@ public final class TryCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Group newGroup = Group.local(instances(port));
     if (dir == null || !files(dir).exists()) {
-      requireFreePorts(newGroup.instances(), false); // before the directory keeps these ports
+      // check before these ports are saved in the directory
+      requireFreePorts(newGroup.instances(), false);
     }
     Path folder = dir == null ? Files.createTempDirectory("relais-cluster-") : dir;
     GroupFiles files = files(folder);
@@ -142,7 +144,7 @@ public final class TryCommand implements Callable<Integer> {
         null);
   }
 
-  /// @param isSaved whether the nodes are those of an earlier run, which ignore `--port`
+  /// @param isSaved whether the nodes come from an earlier run, in which case `--port` is ignored
   private void requireFreePorts(List<Instance> nodes, boolean isSaved) throws IOException {
     OptionalInt busy = firstBusyPort(nodes);
     if (busy.isEmpty()) {
@@ -174,8 +176,9 @@ public final class TryCommand implements Callable<Integer> {
         .findFirst();
   }
 
-  /// On macOS, the loopback and the wildcard address do not conflict, so both are tested. A
-  /// privileged port can be free and still fail, so the manager's own check decides about it.
+  /// Whether a port is in use. On macOS, the loopback and the wildcard address do not conflict, so
+  /// both are tested. Binding a privileged port can fail even if the port is free, so such ports
+  /// are left to the manager's own check.
   private static boolean isBusy(int port) {
     try {
       new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
@@ -188,7 +191,7 @@ public final class TryCommand implements Callable<Integer> {
 
   private void run(ManagedGroup group) throws IOException, InterruptedException {
     print("Starting three nodes ...");
-    group.upgrade(null); // an earlier run in this folder may have had another build
+    group.upgrade(null); // an earlier run in this folder may have used a different build
     findProcesses(group);
     explain(group.group().instances(), group.firstPasswordOnce());
     while (true) {
@@ -200,7 +203,7 @@ public final class TryCommand implements Callable<Integer> {
     }
   }
 
-  /// @return the nodes that have none
+  /// @return the nodes that have no running process
   private List<String> findProcesses(ManagedGroup group) throws IOException {
     List<String> gone = new ArrayList<>();
     for (Instance node : group.group().instances()) {
@@ -250,7 +253,7 @@ public final class TryCommand implements Callable<Integer> {
             : "Without a majority, the cluster refuses new clients. No acknowledged message is lost.",
         "");
     TimeUnit.SECONDS.sleep(AWAY_SECONDS);
-    List<String> all = findProcesses(group); // more may be gone by now
+    List<String> all = findProcesses(group); // more nodes may be down by now
     group.start(all);
     findProcesses(group);
     all.forEach(

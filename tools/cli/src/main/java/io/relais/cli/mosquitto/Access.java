@@ -16,19 +16,20 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Converts who may log in on each listener, and what they may do there.
+/// Converts mosquitto's authentication and authorization settings for each listener.
 ///
 /// Owner: one import. Limits: [#RULE_CHARS_MAX].
 final class Access {
-  /// A node reads no longer configuration. Each rule repeats the name of its user, so a small file
-  /// could become a huge one.
+  /// The maximum total size of the rules, because a node does not read a larger configuration. Each
+  /// rule repeats its user's name, so a small ACL file could produce a huge configuration.
   private static final int RULE_CHARS_MAX = 1 << 20;
 
   /// The users and rules of a listener.
   ///
-  /// @param users null: nobody's password is checked
-  /// @param rules null: everything is allowed
-  /// @param narrows whether mosquitto grants filters of which it holds messages back
+  /// @param users the password file, or null if passwords are not checked
+  /// @param rules the access rules, or null if everything is allowed
+  /// @param narrows whether mosquitto grants a subscription but withholds some of the matching
+  ///   messages
   private record Guard(@Nullable Path users, @Nullable List<AccessRule> rules, boolean narrows) {}
 
   private final Report report;
@@ -40,13 +41,13 @@ final class Access {
 
   private final Set<String> names = new HashSet<>();
 
-  /// @param idPrefix with which all client IDs must begin
+  /// @param idPrefix the prefix that all client IDs must begin with
   Access(Report report, String idPrefix) {
     this.idPrefix = idPrefix;
     this.report = report;
   }
 
-  /// @param entry of `listeners`; [#addTo] adds keys to it
+  /// @param entry the listener's entry in `listeners`, to which [#addTo] adds settings
   void add(ListenerSection listener, Map<String, Object> entry) throws IOException {
     if (!idPrefix.isEmpty() && entry.containsKey("use-username-as-client-id")) {
       report.note(
@@ -59,7 +60,8 @@ final class Access {
         listener,
         listener.namesUsersByCertificate() ? new Guard(null, guard.rules, guard.narrows) : guard);
     entries.put(listener, entry);
-    if (entry.containsKey("bind-interface")) { // its address may be that of another
+    // needs a name, because another listener may have the same address
+    if (entry.containsKey("bind-interface")) {
       var _ = name(listener);
     }
   }
@@ -110,7 +112,8 @@ final class Access {
     return known;
   }
 
-  /// Without a rule, Relais lets clients of its own machine read these topics.
+  /// Appends rules that deny subscriptions to `$SYS` and `$events`. Without such rules, Relais lets
+  /// clients on its own machine read these topics.
   private static List<AccessRule> closed(List<AccessRule> rules) {
     List<AccessRule> all = new ArrayList<>(rules);
     all.add(AccessRule.deny("subscribe", "$SYS/#"));
@@ -118,7 +121,7 @@ final class Access {
     return all;
   }
 
-  /// Adds the sections `authentication` and `authorization`, where they are needed.
+  /// Adds the `authentication` and `authorization` sections if they are needed.
   void addTo(Map<String, Object> configuration, Path source) throws IOException {
     Path shared =
         guards.values().stream()

@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// An `acl_file` as rules in an order in which the first that fits decides as mosquitto does: what
-/// is said of the user comes before patterns, and what is denied before what is allowed.
+/// Converts an `acl_file` into rules, ordered so that the first matching rule gives the same
+/// decision as mosquitto. A user's own entries come before patterns, and within each group, deny
+/// rules come before allow rules.
 ///
 /// Owner: one import.
 final class AccessFile {
@@ -22,8 +23,8 @@ final class AccessFile {
     this.report = report;
   }
 
-  /// @param named the line `acl_file`
-  /// @throws IOException for a line that mosquitto refuses too
+  /// @param named the `acl_file` line of the configuration
+  /// @throws IOException if the file has a line that mosquitto would also reject
   static List<AccessRule> rules(Line named, Report report) throws IOException {
     var access = new AccessFile(report);
     String user = AccessRule.ANONYMOUS;
@@ -54,7 +55,7 @@ final class AccessFile {
     return line.value();
   }
 
-  /// @param user null: it is a pattern
+  /// @param user the user that the line applies to, or null for a `pattern` line
   private void add(Line line, @Nullable String user) throws IOException {
     String[] parts = line.value().split("\\s+", 2);
     String access = parts.length == 2 ? parts[0].toLowerCase(Locale.ROOT) : "readwrite";

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An entry of `authorization.rules`.
 ///
-/// @param username empty: clients without one; null: all clients
+/// @param username the user name, an empty string for anonymous clients, or null for all clients
 record AccessRule(
     boolean allows,
     String action,
@@ -30,8 +30,8 @@ record AccessRule(
     return new AccessRule(false, action, filter, null, null);
   }
 
-  /// Whether mosquitto compares such a filter with topics that it never has, or that Relais gives a
-  /// meaning. A rule with it can be dropped.
+  /// Whether the filter has a special prefix, so that a rule with it can be dropped. Either
+  /// mosquitto never checks topics with that prefix, or the prefix has a special meaning in Relais.
   static boolean isVoid(String filter) {
     return SubscriptionFilter.hasPrefix(filter) || filter.startsWith("$delayed/");
   }
@@ -40,14 +40,16 @@ record AccessRule(
     return PLACEHOLDER.matcher(filter).find();
   }
 
-  /// The closest filter that matches all that this one does if `%u` and `%c` are plain text.
+  /// Replaces each level that contains `%u` or `%c` with `+`. The result is the narrowest filter
+  /// that matches everything that the given filter matches when the placeholders are taken
+  /// literally.
   static String withoutPlaceholders(String filter) {
     return Stream.of(filter.split("/", -1))
         .map(level -> hasPlaceholder(level) ? "+" : level)
         .collect(Collectors.joining("/"));
   }
 
-  /// @param listener null: all
+  /// @param listener the listener that the rule applies to, or null for all listeners
   Map<String, Object> entry(@Nullable String listener) {
     Map<String, Object> entry = new LinkedHashMap<>();
     entry.put("effect", allows ? "allow" : "deny");
@@ -65,7 +67,8 @@ record AccessRule(
     }
   }
 
-  /// About as many characters as it has in the file.
+  /// Returns the approximate number of characters that this rule takes up in the configuration
+  /// file.
   int chars() {
     return 60
         + Stream.of(filter, username, clientId)

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A `connection` and the lines that belong to it, as an entry of `bridges`.
+/// Converts a `connection` line and the lines that belong to it into an entry of `bridges`.
 ///
 /// Owner: one import.
 final class BridgeSection {
@@ -46,7 +46,7 @@ final class BridgeSection {
       "is not needed: a bridge does not sign in here, and access rules do NOT apply to it";
   private static final String ALWAYS_ON = "is not needed: a bridge always stays connected";
 
-  /// What to say about settings that Relais does not have.
+  /// The notes to report for settings that Relais does not have.
   private static final Map<String, String> LEFT_OUT =
       Map.of(
           "local_clientid", "is not needed: the local session is $bridge/NAME",
@@ -65,7 +65,8 @@ final class BridgeSection {
   private final List<Line> topics = new ArrayList<>();
   private final List<String> addresses = new ArrayList<>();
 
-  /// The lines that no step has taken yet. Notes never repeat their values, which can be secret.
+  /// The lines that have not been converted yet. Notes never include their values, which can be
+  /// secret.
   private final Map<String, Line> unused = new LinkedHashMap<>();
 
   private final Map<String, Object> bridge = new LinkedHashMap<>();
@@ -90,7 +91,8 @@ final class BridgeSection {
     }
   }
 
-  /// mosquitto uses port 1883 even with TLS, and writes IPv6 without brackets.
+  /// Normalizes an address to `host:port`. mosquitto defaults to port 1883 even with TLS, and
+  /// writes IPv6 addresses without brackets.
   private static String withPort(String address) {
     int colon = address.lastIndexOf(':');
     return colon < 0 || address.endsWith("]")
@@ -98,9 +100,9 @@ final class BridgeSection {
         : ListenerSection.bracketed(address.substring(0, colon)) + address.substring(colon);
   }
 
-  /// A name that Relais accepts, and that no other bridge has.
+  /// Returns a name that is valid in Relais and that no other bridge has.
   ///
-  /// @param numbers for each name that was taken, the last number that was tried behind it
+  /// @param numbers for each name that is already taken, the last numeric suffix that was tried
   String name(Set<String> taken, Map<String, Integer> numbers) {
     String stem = connection.value().replaceAll("[^A-Za-z0-9_-]", "-");
     stem = stem.isEmpty() ? "bridge" : stem.substring(0, Math.min(stem.length(), 60));
@@ -115,8 +117,8 @@ final class BridgeSection {
     return name;
   }
 
-  /// @param name see [#name]
-  /// @return null if the bridge is left out
+  /// @param name the name that [#name] has returned
+  /// @return the entry, or null if the bridge is not imported
   @Nullable Map<String, Object> convert(String name) throws IOException {
     List<Map<String, Object>> entries = TopicLines.entries(topics, report);
     String problem =
@@ -223,7 +225,8 @@ final class BridgeSection {
     }
   }
 
-  /// With the same ID, Relais continues the session at the other broker, and its rules still fit.
+  /// Sets the same client ID as mosquitto uses, so that Relais resumes the session at the remote
+  /// broker and that broker's access rules still apply.
   private String clientId() throws IOException {
     Line given = unused.remove("remote_clientid");
     String id = given == null ? hostName() + "." + connection.value() : given.value();
@@ -234,7 +237,8 @@ final class BridgeSection {
     return id;
   }
 
-  /// The JDK fails if the name of the machine has no address, as in many containers.
+  /// Returns the host name, from `/proc` if possible. The JDK's lookup fails if the name does not
+  /// resolve to an address, as in many containers.
   private static String hostName() throws IOException {
     Path linux = Path.of("/proc/sys/kernel/hostname");
     return Files.isReadable(linux)
@@ -309,7 +313,9 @@ final class BridgeSection {
     unused.forEach((key, line) -> note(line, LEFT_OUT.getOrDefault(key, "has no counterpart")));
   }
 
-  /// @param equivalentValues a pattern of the values that mean what Relais does
+  /// Adds a note unless the setting is absent or already matches how Relais behaves.
+  ///
+  /// @param equivalentValues a regular expression for the values that match Relais's behavior
   private void differsUnless(String key, String equivalentValues, String relaisBehavior) {
     Line line = unused.remove(key);
     if (line != null && !line.firstWord().matches(equivalentValues)) {

@@ -16,16 +16,16 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/// The file of the Dynamic Security plugin, as a password file and rules. Each user gets the rules
-/// of its roles and groups in the order in which the plugin asks them.
+/// Converts the file of the Dynamic Security plugin into a password file and rules. Each user gets
+/// the rules of their roles and groups in the order in which the plugin evaluates them.
 ///
-/// Owner: one import. Limits: files of [#BYTES_MAX], and [#STEPS_MAX] entries of roles for all
+/// Owner: one import. Limits: a file size of [#BYTES_MAX], and [#STEPS_MAX] role entries for all
 /// users together.
 final class DynamicSecurity {
   private static final int BYTES_MAX = 16 << 20;
   private static final int STEPS_MAX = 1_000_000;
 
-  /// An entry of a role.
+  /// An ACL entry of a role.
   private record Permission(String filter, boolean allows) {}
 
   private final Line named;
@@ -33,7 +33,7 @@ final class DynamicSecurity {
   private final JsonNode root;
   private final Map<String, JsonNode> roles = new HashMap<>();
   private final Map<String, JsonNode> groups = new HashMap<>();
-  private final Map<String, List<JsonNode>> memberships = new HashMap<>(); // by user name
+  private final Map<String, List<JsonNode>> memberships = new HashMap<>(); // keyed by user name
   private final Set<AccessRule> rules = new LinkedHashSet<>();
   private final List<String> users = new ArrayList<>();
   private int steps;
@@ -48,7 +48,7 @@ final class DynamicSecurity {
         throw named.wrong(named.path() + " does not contain a JSON object");
       }
       convert();
-    } catch (JacksonException e) { // its message quotes the text
+    } catch (JacksonException e) { // do not pass on its message, which quotes the file's content
       throw named.wrong(
           "%s is not the JSON that the plugin writes%s"
               .formatted(
@@ -65,7 +65,7 @@ final class DynamicSecurity {
     return String.join("\n", users);
   }
 
-  /// Whether a client may subscribe to more than it receives.
+  /// Whether a client may subscribe to topics whose messages it is not allowed to receive.
   boolean holdsBack() {
     return !isDefault("publishClientReceive");
   }
@@ -128,7 +128,8 @@ final class DynamicSecurity {
     addRules(name, all);
   }
 
-  /// As `mosquitto_passwd` would write it; null if the user has no password.
+  /// Returns the user's password hash in the format of `mosquitto_passwd`, or null if the user has
+  /// no password.
   private static @Nullable String hash(JsonNode client) {
     String hash =
         client.has("encoded_password")
@@ -150,7 +151,8 @@ final class DynamicSecurity {
         .toList();
   }
 
-  /// The names in some references: the highest priority first, then by name.
+  /// Returns the names in a list of role or group references, sorted by descending priority and
+  /// then by name.
   private static List<String> ranked(Stream<JsonNode> references, String name) {
     return references
         .sorted(
@@ -162,8 +164,9 @@ final class DynamicSecurity {
         .toList();
   }
 
-  /// The plugin delivers a message if it allows both the subscription and receiving the topic.
-  /// Rules have one action for that, so each allowed filter is cut by what may be received.
+  /// Adds a user's publish and subscribe rules. The plugin delivers a message only if it allows
+  /// both the subscription and receiving the topic. Relais has a single action for both, so each
+  /// allowed filter is intersected with the topics that may be received.
   private void addRules(String user, List<JsonNode> ownRoles) throws IOException {
     List<AccessRule> sending = new ArrayList<>();
     for (Permission send : permissions(ownRoles, "publishClientSend", "publishClientSend")) {
@@ -192,7 +195,8 @@ final class DynamicSecurity {
     addUpToLastAllowed(reading);
   }
 
-  /// What no rule allows is denied anyway.
+  /// Adds rules, omitting trailing deny rules, because anything that no rule allows is denied
+  /// anyway.
   private void addUpToLastAllowed(List<AccessRule> newRules) {
     while (!newRules.isEmpty() && !newRules.getLast().allows()) {
       newRules.removeLast();
@@ -200,7 +204,8 @@ final class DynamicSecurity {
     rules.addAll(newRules);
   }
 
-  /// @param fallback the name of their default, which comes last
+  /// @param fallback the key in `defaultACLAccess` whose default is appended after the roles'
+  ///   entries
   private List<Permission> permissions(List<JsonNode> ownRoles, String fallback, String... types)
       throws IOException {
     List<Permission> all = new ArrayList<>();
@@ -227,7 +232,7 @@ final class DynamicSecurity {
 
   private void addPermission(String role, String type, JsonNode entry, List<Permission> to)
       throws IOException {
-    // The plugin checks a shared subscription with its prefix, and Relais without.
+    // The plugin checks a shared subscription with its prefix, whereas Relais checks it without.
     String filter = text(entry, "topic");
     boolean allows = entry.path("allow").isBoolean() && entry.path("allow").booleanValue();
     if (type.startsWith("subscribe") && allows) {
@@ -237,7 +242,8 @@ final class DynamicSecurity {
       throw named.wrong(
           "has '%s' in the role %s, which is not a valid topic filter".formatted(filter, role));
     }
-    // mosquitto 2.1 fills in %u and %c, and is the first to count its changes in this file.
+    // mosquitto 2.1 substitutes %u and %c, and is also the first version that writes changeIndex to
+    // this file.
     boolean isLiteral = AccessRule.hasPlaceholder(filter) && !root.has("changeIndex");
     if (filter.startsWith("$CONTROL") || AccessRule.isVoid(filter)) {
       return;
@@ -258,14 +264,14 @@ final class DynamicSecurity {
     } else {
       to.add(new Permission(filter, allows));
       if (type.equals("subscribePattern")
-          && filter.equals("#")) { // for the plugin, it covers this too
+          && filter.equals("#")) { // in the plugin, `#` also covers $SYS
         to.add(new Permission("$SYS/#", allows));
       }
     }
   }
 
-  /// The filter for the topics that both match; null if there are none. Where that depends on the
-  /// names of a client, it errs towards denying.
+  /// Returns the filter for the topics that both filters match, or null if there are none. If the
+  /// result depends on a client's user name or ID, errs on the side of denying.
   private static @Nullable String intersection(String filter, Permission with) {
     List<String> ours = List.of(filter.split("/", -1));
     List<String> theirs = List.of(with.filter.split("/", -1));

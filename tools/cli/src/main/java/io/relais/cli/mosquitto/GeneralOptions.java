@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// The options that are about the whole broker, but not about access: the store, limits and the
-/// log.
+/// Converts the broker-wide options that do not concern access control: the store, limits and
+/// logging.
 ///
 /// Owner: one import.
 final class GeneralOptions {
@@ -34,7 +34,7 @@ final class GeneralOptions {
           "persistent_client_expiration",
           "sys_interval");
 
-  /// What to say about the others.
+  /// The notes to report for options that are not converted.
   private static final Map<String, String> NOTES =
       Map.ofEntries(
           needless("allow_duplicate_messages", "a client gets each message once"),
@@ -145,7 +145,7 @@ final class GeneralOptions {
     aliases.stream()
         .max(Long::compare)
         .ifPresent(highest -> limits.put("topic-alias", Math.clamp(highest, 0, 65_535)));
-    // mosquitto 2.0 sends no aliases, so its clients may never have met one.
+    // mosquitto 2.0 sends no topic aliases, so its clients may never have had to handle one.
     long outbound =
         numbers(listeners, "max_topic_alias_broker").stream().min(Long::compare).orElse(0L);
     limits.put("topic-alias-outbound", Math.clamp(outbound, 0, 65_535));
@@ -160,7 +160,7 @@ final class GeneralOptions {
     return limits;
   }
 
-  /// @param max also stands for no limit
+  /// @param max the upper bound, which is also returned if the option is absent or unlimited
   private long limit(String key, long max) throws IOException {
     Line line = options.get(key);
     return line == null || line.integer() <= 0 ? max : Math.min(line.integer(), max);
@@ -200,7 +200,8 @@ final class GeneralOptions {
     if (sys != null) {
       mqtt.put("sys-interval", Math.clamp(sys.integer(), 0, 65_535) + "s");
     }
-    // One value holds for all listeners. The highest loses no client.
+    // In Relais, one value applies to all listeners. Use the highest, so that no client is locked
+    // out.
     List<Long> qos = numbers(listeners, "max_qos");
     long maxQos = qos.size() < listeners.size() ? 2 : qos.stream().max(Long::compare).orElse(2L);
     if (maxQos < 2) {

@@ -8,12 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// A configuration that was taken over.
+/// The result of importing a mosquitto configuration.
 ///
-/// @param yaml the whole file
-/// @param notes what has no counterpart, or means something else
-/// @param secrets the contents of private files that `yaml` names, like the passwords of bridges
-/// @param leftOut those of the notes that say that a listener, a bridge or a user is missing
+/// @param yaml the content of the Relais configuration file
+/// @param notes notes on options that have no equivalent in Relais, or that mean something
+///   different
+/// @param secrets the contents of the private files that `yaml` refers to, such as bridge passwords
+/// @param leftOut the subset of `notes` that reports an omitted listener, bridge or user
 public record Imported(
     String yaml, List<Note> notes, Map<Path, String> secrets, List<Note> leftOut) {
   public Imported {
@@ -22,7 +23,8 @@ public record Imported(
     leftOut = List.copyOf(leftOut);
   }
 
-  /// Writes the configuration and its secrets, or nothing. It never replaces a file.
+  /// Writes the configuration and its secret files. If any write fails, deletes the files that were
+  /// created. Never overwrites an existing file.
   public void write(Path output) throws IOException {
     var ownerOnly =
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -47,7 +49,7 @@ public record Imported(
     return yaml;
   }
 
-  /// @param where file and line, or the file alone
+  /// @param where the file and line number, or only the file
   public record Note(String where, String text) {
     @Override
     public String toString() {

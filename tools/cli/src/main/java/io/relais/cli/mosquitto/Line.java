@@ -14,10 +14,10 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A line of a file of mosquitto that says something. A value that is not understood is an error,
-/// because any guess could turn a protection off.
+/// A line of a mosquitto file that is neither blank nor a comment. A value that cannot be parsed is
+/// an error, because a guess could disable a security setting.
 ///
-/// @param value what follows the first word; empty: nothing
+/// @param value the text after the first word, or an empty string if there is none
 record Line(Path file, int number, String key, String value) {
   private static final int FILES_MAX = 1_000;
   private static final int FILE_BYTES_MAX = 4 << 20;
@@ -25,7 +25,8 @@ record Line(Path file, int number, String key, String value) {
   private static final Pattern INTEGER = Pattern.compile("[-+]?\\d{1,15}(?!\\d)");
   private static final Pattern COMMENT = Pattern.compile("\\s#");
 
-  /// Letter by letter, and of two that differ only in case the capital first.
+  /// Sorts alphabetically, ignoring case. If two paths differ only in case, the uppercase letter
+  /// comes first.
   private static final Comparator<Path> INCLUDE_ORDER =
       Comparator.comparing(Path::toString, String.CASE_INSENSITIVE_ORDER)
           .thenComparing(Path::toString);
@@ -34,7 +35,7 @@ record Line(Path file, int number, String key, String value) {
     return file + ":" + number;
   }
 
-  /// The words of the value, up to a comment.
+  /// Returns the words of the value, without any trailing comment.
   List<String> words() {
     return Pattern.compile("\\s+")
         .splitAsStream(value)
@@ -42,7 +43,8 @@ record Line(Path file, int number, String key, String value) {
         .toList();
   }
 
-  /// mosquitto ignores what follows a flag, a number or a choice.
+  /// Returns the first word of the value. mosquitto ignores any text after a flag, a number or a
+  /// choice.
   String firstWord() {
     return value.split("\\s", 2)[0];
   }
@@ -59,7 +61,8 @@ record Line(Path file, int number, String key, String value) {
     return word;
   }
 
-  /// Like mosquitto, this ignores what follows the digits: `10k` is 10.
+  /// Parses the value as an integer. Like mosquitto, ignores any text after the digits, so `10k` is
+  /// 10.
   long integer() throws IOException {
     Matcher digits = INTEGER.matcher(value);
     if (!digits.lookingAt()) {
@@ -68,8 +71,8 @@ record Line(Path file, int number, String key, String value) {
     return Long.parseLong(digits.group());
   }
 
-  /// The value, which names a file or folder. What looks like a comment is one, unless such a file
-  /// exists.
+  /// Returns the value as the path of a file or folder. Removes a trailing comment, unless the
+  /// whole value is the name of an existing file.
   Path path() throws IOException {
     if (words().isEmpty()) {
       throw wrong("needs a path");
@@ -84,7 +87,7 @@ record Line(Path file, int number, String key, String value) {
     }
   }
 
-  /// The content of the file that the value names.
+  /// Returns the content of the file that the value refers to.
   byte[] namedFile(int bytesMax) throws IOException {
     Path named = path();
     if (!Files.isReadable(named)) {
@@ -105,10 +108,10 @@ record Line(Path file, int number, String key, String value) {
     return new Imported.Note(where(), key + " " + text);
   }
 
-  /// The lines of a file, and in the place of an `include_dir` those of the files `*.conf` there,
-  /// in their order.
+  /// Returns the lines of a file. Each `include_dir` line is replaced by the lines of the `*.conf`
+  /// files in that folder, sorted by file name.
   ///
-  /// @throws IOException naming the file
+  /// @throws IOException with a message that names the file
   static List<Line> all(Path file) throws IOException {
     List<Line> lines = new ArrayList<>();
     int includedFiles = 0;
@@ -145,12 +148,12 @@ record Line(Path file, int number, String key, String value) {
     return lines;
   }
 
-  /// The lines of one file, without comments.
+  /// Returns the lines of one file, without comment lines.
   static List<Line> of(Path file) throws IOException {
     return of(file, content(file, FILE_BYTES_MAX));
   }
 
-  /// The lines of the file that the value names.
+  /// Returns the lines of the file that the value refers to.
   List<Line> namedLines() throws IOException {
     return of(path(), namedFile(FILE_BYTES_MAX));
   }
@@ -170,7 +173,7 @@ record Line(Path file, int number, String key, String value) {
     return lines;
   }
 
-  /// Whether the value has bytes of another encoding than UTF-8.
+  /// Whether the value contained bytes that are not valid UTF-8.
   boolean isGarbled() {
     return value.indexOf('\uFFFD') >= 0;
   }
@@ -179,7 +182,7 @@ record Line(Path file, int number, String key, String value) {
     if (Files.isDirectory(file)) {
       throw new IOException(file + " is a directory, not a mosquitto file");
     }
-    // A device or a pipe has no size that could be checked first.
+    // Limit the read itself, because the size of a device or a pipe cannot be checked in advance.
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(bytesMax + 1);
       if (bytes.length > bytesMax) {

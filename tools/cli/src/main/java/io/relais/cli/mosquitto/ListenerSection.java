@@ -12,12 +12,12 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A `listener` and the lines that apply to it, as an entry of `listeners`. A listener with a
-/// protection that Relais lacks is left out.
+/// Converts a `listener` line and its options to an entry of the `listeners` setting. A listener
+/// that uses a security feature that Relais lacks is left out.
 ///
 /// Owner: one import.
 final class ListenerSection {
-  /// They apply to the `listener` before them.
+  /// The options that apply to the preceding `listener` line.
   static final Set<String> OPTIONS =
       Set.of(
           "bind_interface",
@@ -50,7 +50,7 @@ final class ListenerSection {
           "use_subject_as_username",
           "use_username_as_clientid");
 
-  /// They apply to all listeners, unless `per_listener_settings` is on.
+  /// The options that apply to all listeners, unless `per_listener_settings` is on.
   static final Set<String> ACCESS_OPTIONS =
       Set.of("acl_file", "allow_anonymous", "password_file", "plugin", "plugin_opt_config_file");
 
@@ -58,7 +58,7 @@ final class ListenerSection {
   private final Map<String, Line> options = new LinkedHashMap<>();
   private final Map<Line, String> obstacles = new LinkedHashMap<>();
 
-  /// @param line null: the default listener
+  /// @param line the `listener` line, or null for the default listener
   ListenerSection(@Nullable Line line) {
     this.line = line;
   }
@@ -70,7 +70,7 @@ final class ListenerSection {
     }
   }
 
-  /// Leaves this listener out because of a line.
+  /// Records that `cause` prevents the import of this listener.
   void obstruct(Line cause, String reason) {
     obstacles.putIfAbsent(cause, reason);
   }
@@ -83,8 +83,8 @@ final class ListenerSection {
     return options.values();
   }
 
-  /// Whether the default listener has an address of its own. Without one, it is open only if there
-  /// is no other, and only for this machine.
+  /// Whether the listener has an explicit address. The default listener may have none. It is then
+  /// opened only if there is no other listener, and accepts only local connections.
   boolean hasAddress() {
     return line != null || options.containsKey("port") || options.containsKey("bind_address");
   }
@@ -95,12 +95,13 @@ final class ListenerSection {
         .anyMatch(option -> option != null && option.firstWord().matches("(?i)true|1"));
   }
 
-  /// The line that names the file of the Dynamic Security plugin; null: it has no plugin.
+  /// Returns the line that names the configuration file of the Dynamic Security plugin, or null if
+  /// the listener has no plugin.
   @Nullable Line dynamicSecurity() {
     return options.containsKey("plugin") ? options.get("plugin_opt_config_file") : null;
   }
 
-  /// A name for access rules, which another listener may have too.
+  /// Returns the listener's name for use in access rules. The name is not necessarily unique.
   String name() {
     String port = line != null ? line.firstWord() : word("port", "1883");
     return port.equals("0") ? "socket" : "port-" + port.replaceAll("\\D", "");
@@ -181,7 +182,9 @@ final class ListenerSection {
     return choice("enable_proxy_protocol", "1", "2").equals("2");
   }
 
-  /// @return whether it is a Unix socket
+  /// Adds the bind address to `entry`.
+  ///
+  /// @return whether the listener uses a Unix socket
   private boolean address(Map<String, Object> entry) throws IOException {
     Line withPort = line != null ? line : option("port");
     long port = withPort == null ? 1883 : withPort.integer();
@@ -196,7 +199,7 @@ final class ListenerSection {
       entry.put("bind", host);
       return true;
     }
-    // An address of one version of IP does not stand for the other one, as it may in Relais.
+    // In mosquitto, an IPv4 address does not also cover IPv6 or vice versa, as it may in Relais.
     String domain =
         options.containsKey("socket_domain")
             ? choice("socket_domain", "ipv4", "ipv6")
@@ -353,7 +356,7 @@ final class ListenerSection {
     return options.containsKey(key) && required(key).flag();
   }
 
-  /// @param words the first is the default
+  /// @param words the allowed values, of which the first is the default
   private String choice(String key, String... words) throws IOException {
     return options.containsKey(key) ? required(key).choice(words) : words[0];
   }
@@ -362,7 +365,7 @@ final class ListenerSection {
     return options.containsKey(key) ? required(key).firstWord() : defaultValue;
   }
 
-  /// Leaves the listener out if its mount point cannot be that of a tenant.
+  /// Leaves the listener out if its mount point is not valid for a tenant.
   void checkMountPoint(List<ListenerSection> all) {
     Line mountPoint = option("mount_point");
     if (mountPoint == null) {

@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a configuration of Relais from one of mosquitto (2.0): what has a counterpart is written,
-/// and of everything else it says where it stands and why not. It never opens what was closed: in
-/// doubt, a listener is left out.
+/// Converts a mosquitto 2.0 configuration to a Relais configuration. Options that have an
+/// equivalent are converted. For every other option, a note gives its location and the reason. The
+/// import never grants access that mosquitto denied: in case of doubt, it leaves the listener out.
 ///
-/// Owner: one import. Limits: [#LISTENERS_MAX], and those of [Line].
+/// Owner: one import. Limits: [#LISTENERS_MAX], and the limits of [Line].
 public final class MosquittoImport {
-  /// Stands for no limit.
+  /// A large value that represents "unlimited".
   static final long MANY = 100_000_000;
 
   private static final int LISTENERS_MAX = 64;
@@ -34,7 +34,8 @@ public final class MosquittoImport {
           "retained_persistence",
           "persistence");
 
-  /// Options that may keep clients out, also with a typing error or in a later mosquitto.
+  /// Matches options that may restrict access, including misspelled options and options of later
+  /// mosquitto versions.
   private static final Pattern PROTECTS =
       Pattern.compile(
           "acl|anon|auth|accept|allow|deny|requ|cert|^ca|crl|^key|pass|psk|tls|plugin|proxy|bind|listen|mount|prefix|^use_");
@@ -53,9 +54,11 @@ public final class MosquittoImport {
     this.general = new GeneralOptions(report);
   }
 
-  /// @param file `mosquitto.conf`
-  /// @param output where the caller will write the result; null: it prints it
-  /// @throws IOException naming a file that cannot be read, or a line that is not understood
+  /// @param file the path of `mosquitto.conf`
+  /// @param output the file to which the caller will write the result, or null if the caller prints
+  ///   it
+  /// @throws IOException if a file cannot be read or a line cannot be parsed. The message names the
+  ///   file or line
   public static Imported of(Path file, @Nullable Path output) throws IOException {
     return new MosquittoImport(file, output).run();
   }
@@ -88,14 +91,16 @@ public final class MosquittoImport {
     return report.with(file, root);
   }
 
-  /// Gives each line to the part that it belongs to.
+  /// Assigns each line to its listener, its bridge or the general options.
   private void sort(List<Line> lines) throws IOException {
     boolean perListener = false;
     for (Line line : lines) {
       perListener |= line.key().equals("per_listener_settings") && line.flag();
     }
-    Map<Path, ListenerSection> current = new HashMap<>(); // each file begins with the default one
-    Map<Line, ListenerSection> strays = new LinkedHashMap<>(); // with the listener before them
+    // by file; each starts with the default listener
+    Map<Path, ListenerSection> current = new HashMap<>();
+    // options without a listener in their file, mapped to the last listener of an earlier file
+    Map<Line, ListenerSection> strays = new LinkedHashMap<>();
     List<Line> shared = new ArrayList<>();
     Map<Line, String> obstacles = new LinkedHashMap<>();
     for (Line line : lines) {
@@ -150,20 +155,20 @@ public final class MosquittoImport {
     return OTHER_NAMES.getOrDefault(line.key(), line.key());
   }
 
-  /// @param obstacles gets the line if no listener can do without it
+  /// @param obstacles receives the line if it prevents the import of all listeners
   private void sortOther(Line line, Map<Line, String> obstacles) throws IOException {
     String key = line.key();
     if (key.indexOf('\uFFFD') >= 0) {
       throw new IOException(line.file() + " is not UTF-8 text in line " + line.number());
     }
-    // Without the line, which can have a password or its hash.
+    // The message does not quote the line, which may contain a password or a password hash.
     if (!key.matches("[\\w.-]{1,64}") || key.equals("topic") || key.equals("pattern")) {
       throw new IOException(
           line.where()
               + ": this is not an option of mosquitto.conf. If the file has passwords or an ACL, name the mosquitto.conf that refers to it");
     }
     if (key.matches("(plugin|auth)_opt_.*")) {
-      return; // its plugin is reported
+      return; // the plugin itself is reported
     }
     if (BridgeSection.has(key)) {
       report.note(line, "belongs to a bridge, and there is none before it");
@@ -196,7 +201,8 @@ public final class MosquittoImport {
     return Spelling.nearest(key, known);
   }
 
-  /// Versions of mosquitto differ in whether an option applies to a listener of another file.
+  /// Handles an option that has no listener before it in its file. mosquitto versions differ in
+  /// whether such an option applies to the last listener of an earlier file.
   private static void onStray(Line line, ListenerSection before) {
     if (PROTECTS.matcher(line.key()).find() && !line.key().contains("anonymous")) {
       before.obstruct(

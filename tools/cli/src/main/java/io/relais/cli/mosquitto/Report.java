@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What an import makes besides the configuration: notes for the user, and private files.
+/// Collects the output of an import other than the configuration: notes for the user, and private
+/// files.
 ///
 /// Owner: one import.
 final class Report {
@@ -19,7 +20,8 @@ final class Report {
   private final Set<Note> leftOut = new LinkedHashSet<>();
   private final Map<Path, String> files = new LinkedHashMap<>();
 
-  /// @param output where the configuration will be; null: it is printed, and no file is written
+  /// @param output the path of the configuration file, or null if the configuration is printed and
+  ///   no files are written
   Report(@Nullable Path output) {
     this.output = output;
   }
@@ -32,15 +34,15 @@ final class Report {
     notes.add(new Note(file.toString(), text));
   }
 
-  /// Something that served clients is missing from the result.
+  /// Reports that something that served clients, such as a listener, is missing from the result.
   void leaveOut(Line line, String text) {
     leftOut.add(line.note(text));
   }
 
-  /// Puts a file beside the configuration.
+  /// Adds a private file, to be written next to the configuration, and returns its path.
   ///
-  /// @param from the line that causes it
-  /// @param description the content, as the subject of a sentence
+  /// @param from the line that requires the file
+  /// @param description a noun phrase that describes the content, for use in the note
   Path file(String name, String content, Line from, String description) {
     Path path =
         (output == null ? Path.of(name) : output.resolveSibling(name)).toAbsolutePath().normalize();

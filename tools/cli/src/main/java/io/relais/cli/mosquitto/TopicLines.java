@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Converts the lines `topic PATTERN [DIRECTION [QOS [LOCAL-PREFIX [REMOTE-PREFIX]]]]` of a bridge.
+/// Converts a bridge's `topic PATTERN [DIRECTION [QOS [LOCAL-PREFIX [REMOTE-PREFIX]]]]` lines.
 final class TopicLines {
   private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"(?!\\S)|\\S+");
   private static final List<String> DEFAULTS = List.of("", "out", "0", "", "");
@@ -29,7 +29,8 @@ final class TopicLines {
   private TopicLines() {}
 
   static List<Map<String, Object>> entries(List<Line> lines, Report report) {
-    // mosquitto uses the first matching line that has a prefix. Relais uses the first that matches.
+    // mosquitto uses the first matching line that has a prefix, but Relais uses the first matching
+    // entry. So lines with a prefix are sorted first.
     List<Topic> topics =
         lines.stream()
             .map(TopicLines::parse)

@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// Writes sections, lists and values as YAML in blocks; texts that are more than a plain word stand
-/// in quotation marks.
+/// Writes maps, lists and values as block-style YAML. Strings other than plain words are quoted.
 final class Yaml {
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_./-]*");
 
@@ -17,7 +16,7 @@ final class Yaml {
 
   private Yaml() {}
 
-  /// One line, whatever the text contains.
+  /// Formats `text` as a single comment line, escaping any line breaks.
   static String comment(String text) {
     return "# " + escaped(text) + "\n";
   }

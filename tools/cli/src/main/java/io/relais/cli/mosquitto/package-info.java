@@ -1,4 +1,4 @@
-/// Takes over configurations of mosquitto.
+/// Imports mosquitto configurations.
 @NullMarked
 package io.relais.cli.mosquitto;
 

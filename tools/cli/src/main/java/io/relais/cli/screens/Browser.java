@@ -13,7 +13,9 @@ public final class Browser {
             "BROWSER", System.getProperty("os.name").startsWith("Mac") ? "open" : "xdg-open");
   }
 
-  /// @return whether the program could be started
+  /// Opens `url` in the browser.
+  ///
+  /// @return whether the browser program could be started
   public static boolean opens(URI url) {
     try {
       new ProcessBuilder(program(), url.toString())

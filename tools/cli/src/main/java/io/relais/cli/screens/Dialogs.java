@@ -14,20 +14,20 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Choose, confirm, ask and follow. All have one layout: a title, text that scrolls, choices or a
-/// field below it, and the keys in the last row.
+/// The terminal dialogs: menus, confirmations, text input and live output. All share one layout: a
+/// title, scrollable text, the choices or an input field, and key hints in the last row.
 ///
-/// Owner: the thread of the screens.
+/// Owner: the UI thread.
 final class Dialogs {
   private static final int COLUMNS_MIN = 60;
   private static final int ROWS_MIN = 16;
 
-  /// The title and the keys, each with an empty row.
+  /// The rows for the title and the key hints, plus one blank row for each.
   private static final int FRAME_ROWS = 4;
 
   private static final int ANSWER_CHARS_MAX = 2_000;
 
-  /// The user has pressed Esc, or has chosen to go back. The nearest menu catches it.
+  /// Thrown when the user presses Esc or chooses to go back. The innermost menu catches it.
   static final class Back extends RuntimeException {}
 
   interface Action {
@@ -35,23 +35,23 @@ final class Dialogs {
   }
 
   /// The entry that leaves a menu.
-  @SuppressWarnings("UnnecessaryLambda") // recognized by its identity
+  @SuppressWarnings("UnnecessaryLambda") // compared by identity
   static final Action LEAVE = () -> {};
 
   record Choice<T>(Row row, T value) {}
 
-  /// @param showsEnd whether long text begins at its end, as a log does
+  /// @param showsEnd whether long text is initially scrolled to its end, as for a log
   record Page<T>(String title, List<Row> text, boolean showsEnd, List<Choice<T>> choices) {}
 
   interface Check {
-    /// @return what is wrong with the answer; null: nothing
+    /// @return an error message, or null if the answer is valid
     @Nullable String mistake(String answer);
   }
 
   volatile Language language = Language.of(System.getenv());
   private final Tty tty;
 
-  /// How many rows the user has scrolled away from where the text begins.
+  /// The number of rows that the user has scrolled from the initial position.
   private int scrolled;
 
   Dialogs(Tty tty) {
@@ -62,7 +62,8 @@ final class Dialogs {
     return text.in(language).formatted(arguments);
   }
 
-  /// Names entries of the menus where a message names commands.
+  /// Replaces the `relais manager` commands in a message with the labels of the corresponding menu
+  /// entries.
   String withEntries(String message) {
     return Pattern.compile(
             "`relais manager (install|apply|start|remove|destroy|logs|restore|recover)`")
@@ -84,7 +85,7 @@ final class Dialogs {
     return new Choice<>(new Row(say(label)), value);
   }
 
-  /// Runs the entry that the user chooses.
+  /// Shows a menu and runs the entry that the user chooses.
   ///
   /// @return false if the user leaves the menu
   boolean menu(Supplier<Page<Action>> current) throws IOException {
@@ -97,7 +98,7 @@ final class Dialogs {
     }
   }
 
-  /// Shows the failure of an action, so that the screens stay open.
+  /// Runs an action. If it fails, shows the error instead of throwing, so that the UI stays open.
   void attempt(String title, Action action) throws IOException {
     try {
       try {
@@ -106,13 +107,13 @@ final class Dialogs {
         choose(title, Row.of(withEntries(Progress.message(e)), Style.BAD), List.of(Text.BACK));
       }
     } catch (Back _) {
-      // This is where the user wants to be.
+      // The user went back, so return to the caller's screen.
     }
   }
 
-  /// The first choice is preselected.
+  /// Shows a page and returns the value that the user chooses. The first choice is preselected.
   ///
-  /// @param current is asked again several times a second
+  /// @param current supplies the page, and is called several times per second
   <T> T choose(Supplier<Page<T>> current) throws IOException {
     scrolled = 0;
     int selected = 0;
@@ -144,7 +145,7 @@ final class Dialogs {
     }
   }
 
-  /// One of these answers, below the end of the text.
+  /// Shows the end of `text` with `answers` below it, and returns the chosen answer.
   Text choose(String title, List<Row> text, List<Text> answers) throws IOException {
     Text chosen =
         choose(
@@ -160,7 +161,8 @@ final class Dialogs {
     return chosen;
   }
 
-  /// Returns only if the user agrees. Enter alone does not.
+  /// Returns only if the user confirms, and otherwise goes back. Cancel is preselected, so pressing
+  /// only Enter does not confirm.
   void confirm(String title, List<Row> text, Text yes) throws IOException {
     if (!choose(
         () ->
@@ -170,7 +172,7 @@ final class Dialogs {
     }
   }
 
-  /// @param proposal the answer if the user types nothing
+  /// @param proposal the default answer, used if the user types nothing
   String ask(String title, Text question, String proposal, Check check) throws IOException {
     List<Row> text = new ArrayList<>(rows(question));
     String typed = "";
@@ -186,7 +188,7 @@ final class Dialogs {
     }
   }
 
-  /// An existing file or folder; null if the user names none.
+  /// Prompts for an existing file or folder. Returns null if the user enters nothing.
   @Nullable Path askPath(String title, Text question, boolean isNeeded) throws IOException {
     String answer =
         ask(
@@ -231,7 +233,7 @@ final class Dialogs {
     }
   }
 
-  /// Shows the end of a growing text until a condition holds.
+  /// Shows the end of a growing text until `until` returns true.
   void follow(String title, Supplier<List<Row>> text, boolean mayLeave, BooleanSupplier until)
       throws IOException {
     scrolled = 0;
@@ -252,7 +254,7 @@ final class Dialogs {
     Tty.Size size = tty.size();
     if (size.columns() < COLUMNS_MIN || size.rows() < ROWS_MIN) {
       tty.draw(wrap(rows(Text.TOO_SMALL, COLUMNS_MIN, ROWS_MIN), size.columns()));
-      var _ = tty.key(); // nobody should choose what they cannot see
+      var _ = tty.key(); // ignore keys while the choices are not visible
       return Tty.NONE;
     }
     List<Row> all = wrap(text, size.columns());

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The questions for a new group, and for more instances.
+/// Prompts the user for the settings of a new group, or of additional instances.
 record Form(Dialogs dialogs, String title) {
   private static final Map<Text, String> IMAGES =
       Map.of(Text.EMQX, "emqx/emqx:5.0.9", Text.MOSQUITTO, "eclipse-mosquitto:2");
@@ -36,10 +36,10 @@ record Form(Dialogs dialogs, String title) {
           "pl-waw-1  Warszawa",
           "pl-waw-2  Warszawa");
 
-  /// Either a number or hosts.
+  /// Either a number of machines or a list of hosts.
   record Machines(int count, List<String> hosts) {}
 
-  /// The rest of the form, given one more answer.
+  /// The remaining steps of the form, as a function of the current step's answer.
   interface Rest<T, R> {
     R with(T answer) throws IOException;
   }
@@ -48,7 +48,8 @@ record Form(Dialogs dialogs, String title) {
     T ask() throws IOException;
   }
 
-  /// Asks a question again if the user goes back from the next one.
+  /// Asks a question and runs the remaining steps. Repeats the question if the user goes back from
+  /// the next step.
   private static <T, R> R step(Question<T> question, Rest<T, R> rest) throws IOException {
     while (true) {
       T answer = question.ask();
@@ -171,7 +172,7 @@ record Form(Dialogs dialogs, String title) {
                         rest)));
   }
 
-  /// The variables that can still change.
+  /// Prompts for new values of the Terraform variables that can still be changed.
   ObjectNode changed(Group group) throws IOException {
     if (group.provider() != Group.Provider.SCALEWAY) {
       return variables();
@@ -262,7 +263,7 @@ record Form(Dialogs dialogs, String title) {
         List.of());
   }
 
-  /// Offers the group's own backups, the newest first.
+  /// Lets the user choose a backup file. Lists the group's own backups, newest first.
   Path backup(GroupFiles files) throws IOException {
     List<Choice<Optional<Path>>> choices = new ArrayList<>();
     for (Path file : files.listBackups()) {

@@ -31,10 +31,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The instances of a group, and the menu of each. Every entry calls the same method of
-/// [ManagedGroup] as its command.
+/// The screen that lists the instances of a group, and the menu for each instance. Every menu entry
+/// calls the same [ManagedGroup] method as the corresponding command.
 ///
-/// Owner: the thread of the screens. The shutdown hook calls [#unfinished] and [#close].
+/// Owner: the UI thread. The shutdown hook calls [#unfinished] and [#close].
 final class GroupScreen {
   private static final int LOG_LINES = 200;
 
@@ -42,8 +42,8 @@ final class GroupScreen {
     void make(ManagedGroup group, Remedies remedies) throws IOException;
   }
 
-  /// The options `--force`, `--package`, `--lost` and `--passphrase-file`. The user can choose one
-  /// if a failure recommends it.
+  /// The values of the `--force`, `--package`, `--lost` and `--passphrase-file` options. The user
+  /// can set an option when an error message recommends it.
   private record Remedies(
       boolean force, @Nullable Path file, List<String> lost, @Nullable Path passphrase) {}
 
@@ -53,12 +53,12 @@ final class GroupScreen {
   private final ManagedGroup.Options options;
   private final Map<Text, String> passwords = new ConcurrentHashMap<>();
 
-  /// Each holds the tunnel to the dashboard of one instance.
+  /// For each instance, the object that keeps the tunnel to its dashboard open.
   private final Map<Instance, ManagedGroup> tunnels = new ConcurrentHashMap<>();
 
   private volatile @Nullable Watch watch;
   private volatile String unfinished = "";
-  private boolean isRelais = true; // other brokers can neither grow nor take a package
+  private boolean isRelais = true; // other brokers cannot add instances or upgrade from a package
   private boolean isLocal;
 
   GroupScreen(Tty tty, Dialogs dialogs, GroupFiles files, ManagedGroup.Options options) {
@@ -113,7 +113,7 @@ final class GroupScreen {
     return new Page<>(files.name(), text, false, choices);
   }
 
-  /// The head, and a row for each instance.
+  /// Returns the header row, followed by one row per instance.
   private List<Row> table(List<GroupStatus.Entry> instances) {
     List<List<String>> cells =
         Stream.concat(Stream.of(head()), instances.stream().map(this::cells)).toList();
@@ -211,7 +211,7 @@ final class GroupScreen {
     return rows;
   }
 
-  // ---- looking
+  // ---- read-only actions
 
   private Text entrance() throws IOException {
     return files.read().otherBroker() == OtherBroker.MOSQUITTO ? Text.PASSWORD : Text.DASHBOARD;
@@ -238,7 +238,7 @@ final class GroupScreen {
     URI url;
     try {
       url = progress(title, Kind.LOOK).run(() -> tunnel.dashboard(List.of(name)));
-    } catch (IOException e) { // the machine or the options of ssh may have changed
+    } catch (IOException e) { // the machine or the ssh options may have changed
       tunnels.remove(instance);
       tunnel.close();
       throw e;
@@ -308,7 +308,7 @@ final class GroupScreen {
         Text.ADD,
         (group, remedies) -> {
           if (group.group().instances().size()
-              == before.instances().size()) { // once, not at each attempt
+              == before.instances().size()) { // add only once, not on every retry
             group.add(more.count(), more.hosts());
           }
           apply(group, remedies);
@@ -333,7 +333,7 @@ final class GroupScreen {
         (group, remedies) -> group.upgrade(remedies.file == null ? file : remedies.file));
   }
 
-  /// A restore and a recovery show their plans themselves.
+  /// Shows the backup, restore and recovery menu. Restore and recovery show their own plans.
   private void manageData() throws IOException {
     List<Text> entries = List.of(Text.BACKUP, Text.RESTORE, Text.RECOVER, Text.BACK);
     switch (dialogs.choose(title(files.name(), Text.DATA), List.of(), entries)) {
@@ -390,10 +390,11 @@ final class GroupScreen {
     dialogs.choose(job.title, job.make(action), List.of(Text.CONTINUE));
   }
 
-  /// A change that shows its plan first, and offers the dashboard at the end.
+  /// Shows the plan for a change, applies the change, and then offers to open the dashboard.
   private void deploy(Text action, Change change) throws IOException {
     var job = new Job(title(files.name(), action), change);
-    // For new machines, Terraform's plan is all there is to show, and the change itself shows it.
+    // If machines are created, only Terraform's plan is available, and the change itself shows that
+    // plan.
     boolean createsMachines =
         action == Text.ADD
             ? files.read().provider().isCloud()
@@ -403,7 +404,8 @@ final class GroupScreen {
       plan.addAll(0, dialogs.rows(Text.PLAN));
       dialogs.confirm(job.title, plan, Text.RUN_PLAN);
     }
-    // The file has the new instances by then, so adding again would make even more.
+    // Resume with Install, because the group file already lists the new instances and Add would
+    // create more.
     List<Row> done = job.make(action == Text.ADD ? Text.INSTALL : action);
     done.addAll(networkAddress(instances().getFirst()));
     if (dialogs.choose(job.title, done, List.of(entrance(), Text.CONTINUE)) != Text.CONTINUE) {
@@ -411,7 +413,7 @@ final class GroupScreen {
     }
   }
 
-  /// A change that is tried until it works, or the user goes back.
+  /// A change that is retried until it succeeds or the user goes back.
   private final class Job {
     private final String title;
     private final Change change;
@@ -422,7 +424,7 @@ final class GroupScreen {
       this.change = change;
     }
 
-    /// @param resume the entry that continues after Ctrl-C
+    /// @param resume the menu entry with which the user can resume the change after Ctrl-C
     List<Row> make(Text resume) throws IOException {
       unfinished = dialogs.say(Text.INTERRUPTED, files.name(), dialogs.say(resume));
       try {
@@ -444,7 +446,7 @@ final class GroupScreen {
           return progress.run(
               () -> {
                 stopWatching(
-                    options.timeout()); // it would recreate the folder of a destroyed group
+                    options.timeout()); // the watch would recreate a destroyed group's folder
                 try (var group = new ManagedGroup(files, progress, runOptions)) {
                   change.make(group, remedies);
                   return progress.rows();
@@ -496,7 +498,7 @@ final class GroupScreen {
     }
   }
 
-  // ---- for all entries
+  // ---- helpers for all menu entries
 
   private String title(String subject, Text action) {
     return subject + " | " + dialogs.say(action);
@@ -506,7 +508,7 @@ final class GroupScreen {
     return new Progress(dialogs, title, kind, passwords);
   }
 
-  /// For work that has no steps and asks nothing.
+  /// Opens the group for work that reports no steps and does not prompt the user.
   private ManagedGroup openQuietly() {
     return new ManagedGroup(files, progress(files.name(), Kind.LOOK), options);
   }
@@ -531,7 +533,8 @@ final class GroupScreen {
     }
   }
 
-  /// How to continue the change that is running; empty if none is.
+  /// Returns a message that explains how to resume the running change, or an empty string if no
+  /// change is running.
   String unfinished() {
     return unfinished;
   }

@@ -3,7 +3,8 @@ package io.relais.cli.screens;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// A language of the screens, in the order of the translations in [Text] and [Phrases].
+/// A language of the terminal UI. The constants have the same order as the translations in [Text]
+/// and [Phrases].
 enum Language {
   ENGLISH("English"),
   FRENCH("Français"),
@@ -15,7 +16,8 @@ enum Language {
     this.ownName = nativeName;
   }
 
-  /// Reads the variables itself, because Java ignores a locale that is not installed.
+  /// Reads the locale directly from the environment variables, because Java ignores a locale that
+  /// is not installed.
   static Language of(Map<String, String> environment) {
     String locale =
         Stream.of("LC_ALL", "LC_MESSAGES", "LANG")

@@ -4,10 +4,11 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Translates the states, roles and step titles that the module `manager` gives in English. Any
-/// other phrase stays as it is.
+/// Translates the states, roles and step titles that the `manager` module reports in English. Other
+/// phrases are returned unchanged.
 final class Phrases {
-  /// English, French and Spanish. `%s` is a part that stays. The first line that fits counts.
+  /// Each line has a phrase in English, French and Spanish. `%s` matches a variable part, which is
+  /// not translated. The first matching line is used.
   private static final String TABLE =
       """
       running | actif | activo
@@ -72,7 +73,7 @@ final class Phrases {
 
   private static final List<Phrase> ALL = TABLE.lines().map(Phrase::of).toList();
 
-  /// @param english may follow the name of an instance
+  /// @param english matches the English phrase, optionally prefixed with an instance name
   private record Phrase(Pattern english, String french, String spanish) {
     static Phrase of(String line) {
       String[] parts = line.split(" \\| ", -1);

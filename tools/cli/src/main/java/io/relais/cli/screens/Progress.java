@@ -26,20 +26,21 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
-/// Runs work on another thread, shows its steps, and brings its questions to the user.
+/// Runs a task on another thread, displays its steps, and forwards its prompts to the user.
 ///
-/// Owner: its lock for the rows. Only the thread in [#run] touches the terminal.
+/// Owner: the rows are guarded by this object's lock. Only the thread that calls [#run] uses the
+/// terminal.
 ///
 /// Limits: keeps the last 1,000 rows.
 final class Progress implements Dialog {
   private static final int ROWS_MAX = 1_000;
 
   enum Kind {
-    /// Numbers the steps of a dry run.
+    /// A dry run, whose steps are shown as a numbered list.
     PLAN,
-    /// Only Ctrl-C ends it early.
+    /// A change, which the user can abort only with Ctrl-C.
     CHANGE,
-    /// The user can go back at any time.
+    /// A read-only task, from which the user can go back at any time.
     LOOK
   }
 
@@ -48,13 +49,15 @@ final class Progress implements Dialog {
   private final Kind kind;
   private final Map<Text, String> passwords;
   private final Map<Text, Optional<String>> answers = new ConcurrentHashMap<>();
-  private final Queue<FutureTask<?>> questions = new ConcurrentLinkedQueue<>(); // one for a thread
+  // at most one per thread
+  private final Queue<FutureTask<?>> questions = new ConcurrentLinkedQueue<>();
   private final Deque<Row> rows = new ArrayDeque<>();
   private final Map<String, Long> begunNanos = new LinkedHashMap<>();
   private int planned;
   private volatile boolean isShown;
 
-  /// @param passwords those that have worked for this group. Success adds to them
+  /// @param passwords the passwords that have worked for this group. A successful task adds the
+  ///   passwords that it used
   Progress(Dialogs dialogs, String title, Kind kind, Map<Text, String> passwords) {
     this.dialogs = dialogs;
     this.title = title;
@@ -62,7 +65,7 @@ final class Progress implements Dialog {
     this.passwords = passwords;
   }
 
-  /// @throws IOException if the work fails. The rows then end with its message
+  /// @throws IOException if the task fails. The error message is then also appended to the rows
   <T> T run(Callable<T> work) throws IOException {
     var task = new FutureTask<>(work);
     isShown = true;
@@ -96,7 +99,8 @@ final class Progress implements Dialog {
     throw new IOException(message(failure), failure);
   }
 
-  /// The message of a file's exception can be just its name.
+  /// Returns the text to display for a failure. Includes the type of a file system exception,
+  /// because its message may be only the file name.
   static String message(Throwable failure) {
     return failure instanceof FileSystemException || failure.getMessage() == null
         ? failure.toString()
@@ -176,8 +180,8 @@ final class Progress implements Dialog {
     return secret("RELAIS_PASSWORD", Text.ADMIN_PASSWORD);
   }
 
-  /// Asks once for all hosts. Work in the background gets only a password that has worked, because
-  /// repeating a wrong one can lock the account.
+  /// Returns a password, prompting only once for all hosts. Background tasks get only a password
+  /// that has already worked, because repeating a wrong password can lock the account.
   private @Nullable String secret(String variable, Text question) {
     String known = passwords.get(question);
     if (known != null || !isShown) {
@@ -192,7 +196,7 @@ final class Progress implements Dialog {
         .orElse(null);
   }
 
-  /// Empty if the user goes back.
+  /// Runs a dialog on the UI thread and waits for the result, which is empty if the user goes back.
   private <T> Optional<T> ask(Callable<T> dialog) {
     var prompt = new FutureTask<>(dialog);
     questions.add(prompt);

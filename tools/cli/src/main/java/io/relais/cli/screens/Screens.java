@@ -15,9 +15,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The first screen, with the groups. It restores the terminal when the program ends.
+/// The start screen, which lists the groups. Restores the terminal when the program exits.
 ///
-/// Owner: the thread of the screens. The shutdown hook calls [#end].
+/// Owner: the UI thread. The shutdown hook calls [#end].
 public final class Screens {
   private final Home home = Home.of(System.getenv());
   private final Map<GroupFiles, GroupScreen> visited = new ConcurrentHashMap<>();

@@ -1,6 +1,6 @@
 package io.relais.cli.screens;
 
-/// What the screens say, in English, French and Spanish.
+/// The strings of the terminal UI, in English, French and Spanish.
 enum Text {
   KEYS_CHOOSE(
       "Up/Down: move  Enter: choose  Esc: back",

@@ -13,10 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The whole terminal: single keys in, rows of text out. Ctrl-C stays a signal, so it ends the
-/// manager and the programs that it runs, as it does for a command.
+/// Controls the whole terminal: reads single keys and draws rows of text. Ctrl-C still sends a
+/// signal, so it terminates the manager and its child processes, as it does for a CLI command.
 ///
-/// Owner: the thread of the screens. The shutdown hook calls [#end], so output has a lock.
+/// Owner: the UI thread. Output is synchronized, because the shutdown hook calls [#end].
 final class Tty {
   static final String NONE = "";
   static final String UP = "\033[A";
@@ -30,7 +30,8 @@ final class Tty {
   static final String BACKSPACE = "\177";
   static final String CTRL_U = "\025";
 
-  /// The alternate screen, no cursor, and no wrapping; and back.
+  /// Switches to the alternate screen, hides the cursor and disables line wrapping. [#GIVE_BACK]
+  /// reverts these changes.
   private static final String TAKE = "\033[?1049h\033[?25l\033[?7l";
 
   private static final String GIVE_BACK = "\033[0m\033[?7h\033[?25h\033[?1049l";
@@ -39,7 +40,8 @@ final class Tty {
   private static final Pattern INVISIBLE = Pattern.compile("\033\\[[0-9;]*m|[\\p{Cc}\\p{Cf}]");
   private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /// Java assumes ASCII if the locale is not installed, which is common over SSH.
+  /// Uses UTF-8 instead of ASCII, because Java falls back to ASCII if the locale is not installed,
+  /// which is common over SSH.
   private static final Charset CHARSET =
       System.out.charset().equals(StandardCharsets.US_ASCII)
           ? StandardCharsets.UTF_8
@@ -61,7 +63,8 @@ final class Tty {
     }
   }
 
-  /// Has no control characters, so text from a host cannot give commands to the terminal.
+  /// A row of styled text. Control characters are removed, so that text from a host cannot send
+  /// commands to the terminal.
   record Row(String text, Style style) {
     Row {
       text = INVISIBLE.matcher(text.replace('\t', ' ')).replaceAll("");
@@ -104,7 +107,7 @@ final class Tty {
   Size size() throws IOException {
     if (System.nanoTime() - nextMeasureNanos >= 0) {
       Matcher reportedSize = Pattern.compile("([1-9]\\d*) ([1-9]\\d*)").matcher(stty("size"));
-      if (reportedSize.matches()) { // a serial line says 0 0
+      if (reportedSize.matches()) { // a serial line reports 0 0
         var now =
             new Size(
                 Integer.parseInt(reportedSize.group(2)), Integer.parseInt(reportedSize.group(1)));
@@ -116,7 +119,7 @@ final class Tty {
     return size;
   }
 
-  /// Sends only the rows that have changed, so the user can select and copy the others.
+  /// Redraws only the rows that have changed, so that the user can select and copy the other rows.
   synchronized void draw(List<Row> rows) {
     var out = new StringBuilder();
     List<Row> all = new ArrayList<>();
@@ -136,7 +139,8 @@ final class Tty {
     }
   }
 
-  /// A character or an escape sequence; [#NONE] after a tenth of a second without one.
+  /// Returns the next character or escape sequence, or [#NONE] if no key arrives within a tenth of
+  /// a second.
   String key() throws IOException {
     if (typed.isEmpty()) {
       read();
@@ -157,7 +161,7 @@ final class Tty {
     typed += new String(bytes, 0, Math.max(0, in.read(bytes)), CHARSET);
   }
 
-  /// Restores the terminal, and prints these lines on it.
+  /// Restores the terminal, and then prints `lines`.
   synchronized void giveBack(String lines) throws IOException {
     if (isTaken) {
       isTaken = false;
@@ -166,7 +170,7 @@ final class Tty {
     }
   }
 
-  /// The same for good.
+  /// Like [#giveBack], but permanent: later calls to [#take] have no effect.
   synchronized void end(String lines) throws IOException {
     hasEnded = true;
     giveBack(lines);
@@ -177,7 +181,8 @@ final class Tty {
     System.out.flush();
   }
 
-  /// Tries again, because Ctrl-C also ends an `stty` that is running at that moment.
+  /// Runs `stty` and returns its output. Retries on failure, because Ctrl-C also kills an `stty`
+  /// that happens to be running.
   private static String stty(String... arguments) throws IOException {
     var program =
         new ProcessBuilder(Stream.concat(Stream.of("stty"), Stream.of(arguments)).toList())

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/// Asks for the status of a group again and again, so that no key waits for a host.
+/// Polls the status of a group in the background, so that the UI never waits for a host.
 ///
-/// Owner: its thread. Others read the last status, and stop it.
+/// Owner: the polling thread. Other threads may read the latest status and call [#stop].
 final class Watch {
   static final String NOT_YET_KNOWN = "...";
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  /// Longer, because each refused login or sudo is noted on the host.
+  /// Longer than [#PAUSE], because the host logs every failed login or sudo attempt.
   private static final Duration PAUSE_AFTER_PROBLEM = Duration.ofSeconds(15);
 
   private final GroupFiles files;
@@ -63,7 +63,7 @@ final class Watch {
                   ? PAUSE
                   : PAUSE_AFTER_PROBLEM);
         }
-      } catch (IOException | RuntimeException e) { // an old status must not look current
+      } catch (IOException | RuntimeException e) { // do not keep showing a stale status
         status = failed(e);
         pause(PAUSE);
       }
@@ -82,7 +82,7 @@ final class Watch {
     return status;
   }
 
-  /// @param timeout how long to wait until its connections are closed
+  /// @param timeout how long to wait for the polling thread to close its connections
   void stop(Duration timeout) {
     isStopped = true;
     thread.interrupt();

@@ -1,4 +1,4 @@
-/// The screens that `relais manager` opens on a terminal.
+/// The interactive terminal UI of `relais manager`.
 @NullMarked
 package io.relais.cli.screens;
 

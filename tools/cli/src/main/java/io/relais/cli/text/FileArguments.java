@@ -8,7 +8,8 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Reads and writes what a user names as a file. That can be `-`, a pipe or a device.
+/// Reads and writes files that are named on the command line. A name can also be `-`, a pipe or a
+/// device.
 public final class FileArguments {
   private FileArguments() {}
 
@@ -16,14 +17,16 @@ public final class FileArguments {
     return file.toString().matches("-|/dev/stdout|/(dev|proc/self)/fd/1");
   }
 
-  /// Whether it must be written to, and not replaced.
+  /// Whether `file` is a stream, such as a pipe or a device, which must be written to rather than
+  /// replaced.
   public static boolean isStream(Path file) {
     return isStandardOutput(file)
         || file.toString().matches("/dev/stderr|/(dev|proc/\\w+)/fd/\\d+")
         || Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file);
   }
 
-  /// A regular file is private, and appears only when it is whole.
+  /// Writes `content` to `file`. A regular file is readable only by its owner, and is replaced
+  /// atomically.
   public static void write(Path file, PrivateFile.Bytes content) throws IOException {
     if (isStandardOutput(file)) {
       content.writeTo(new FileOutputStream(FileDescriptor.out)); // System.out would hide errors
@@ -40,7 +43,8 @@ public final class FileArguments {
     return file.toString().equals("-") ? System.in : Files.newInputStream(file);
   }
 
-  /// `System.out` hides its errors.
+  /// Throws if writing to standard output has failed. `System.out` does not throw such errors
+  /// itself.
   public static void requirePrinted() throws IOException {
     if (System.out.checkError()) {
       throw new IOException("The output is incomplete, because writing to standard output failed");

@@ -3,10 +3,11 @@ package io.relais.cli.text;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Keeps text from clients from giving commands to a terminal, and from hiding or reordering what
-/// it shows.
+/// Sanitizes text from clients, so that it cannot send commands to a terminal, or hide or reorder
+/// the displayed text.
 public final class Printable {
-  /// The two joiners stay, because Persian, Indic scripts and emoji need them.
+  /// Matches unsafe characters. The zero-width joiner and non-joiner are allowed, because Persian,
+  /// Indic scripts and emoji need them.
   private static final String UNSAFE = "[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}&&[^\\x{200C}\\x{200D}]]";
 
   private static final Pattern IN_A_LINE = Pattern.compile(UNSAFE);
@@ -14,12 +15,13 @@ public final class Printable {
 
   private Printable() {}
 
-  /// One line for people, with a mark for each unsafe character.
+  /// Returns `text` as a single line for display, with each unsafe character replaced by U+FFFD.
   public static String line(String text) {
     return IN_A_LINE.matcher(text).replaceAll("�");
   }
 
-  /// Keeps lines and tabs. The escapes are those of JSON, so a JSON text keeps its value.
+  /// Escapes unsafe characters, except line breaks and tabs. Uses JSON escapes, so a JSON document
+  /// keeps its value.
   public static String escaped(String text) {
     return IN_LINES
         .matcher(text)

@@ -1,4 +1,4 @@
-/// Text from others, made safe for a terminal.
+/// Makes untrusted text safe to print on a terminal.
 @NullMarked
 package io.relais.cli.text;
 

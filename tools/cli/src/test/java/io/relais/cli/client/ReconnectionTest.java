@@ -15,7 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/// A server by hand closes the first connection, and ends the second with a message.
+/// A hand-written server closes the client's first connection. On the second connection, it sends
+/// one message, after which the client exits.
 class ReconnectionTest {
   private static final int CONNECT_FLAGS = 9;
   private static final int CLEAN_START = 0x02;
@@ -44,7 +45,7 @@ class ReconnectionTest {
     return new String(packet, ISO_8859_1);
   }
 
-  /// @return both CONNECTs of a `relais sub`
+  /// @return the two CONNECT packets that `relais sub` sent
   private static List<byte[]> connects(boolean v5, String... options) throws Exception {
     try (ServerSocket server = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
       CompletableFuture<List<byte[]>> connects =
@@ -88,7 +89,7 @@ class ReconnectionTest {
     return connects;
   }
 
-  /// One of less than 128 bytes.
+  /// Reads one packet, which must be shorter than 128 bytes.
   private static byte[] packet(DataInputStream in) throws IOException {
     byte type = in.readByte();
     byte length = in.readByte();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/// `relais cluster try` with the directory of an earlier run, whose nodes ignore `--port`.
+/// Tests `relais cluster try` with the directory of an earlier run, whose nodes ignore `--port`.
 class SavedClusterTest {
   @TempDir private Path folder;
 

@@ -12,13 +12,14 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.dataformat.yaml.YAMLFactory;
 
-/// An input is a `mosquitto.conf`, and after `%%` the file `acl`. The result must be YAML that has
-/// lost no value. `UsersFuzzTest` has the password file.
+/// Fuzzes the mosquitto import. Each input is a `mosquitto.conf`, optionally followed by `%%` and
+/// the contents of the file `acl`. The result must be valid YAML in which no setting has lost its
+/// value. `UsersFuzzTest` covers the password file.
 class MosquittoFuzzTest implements FuzzTarget {
   private static final Path FOLDER = Path.of("target", "fuzz", "mosquitto", "files");
   private static final YAMLFactory YAML = YAMLFactory.builder().build();
 
-  /// A node reads no longer configuration.
+  /// The maximum length of a configuration that a node reads.
   private static final int YAML_CHARS_MAX = 1 << 20;
 
   MosquittoFuzzTest() throws IOException {
@@ -132,7 +133,8 @@ class MosquittoFuzzTest implements FuzzTarget {
     }
   }
 
-  /// Lets the import read only files of the target's own folder.
+  /// Rewrites the paths in the configuration, so that the import reads only files in this fuzz
+  /// target's folder.
   private static String confined(String conf) {
     return conf.replace("..", "__")
         .replaceAll(

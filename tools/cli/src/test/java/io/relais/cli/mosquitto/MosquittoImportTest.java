@@ -42,7 +42,7 @@ class MosquittoImportTest {
     return MosquittoImport.of(file("mosquitto.conf", conf), folder.resolve("relais.yaml"));
   }
 
-  /// What `relais config check` would say OK to.
+  /// Loads the imported configuration, and fails unless `relais config check` would accept it.
   private Configuration checked(Imported imported) throws IOException {
     Path yaml = file("relais.yaml", imported.yaml());
     return ConfigurationLoader.load(new Sources(yaml, Map.of(), List.of(), List.of()))

@@ -35,13 +35,13 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// The machines of a group that Terraform creates. The module gets the names, and returns the
-/// addresses.
+/// Manages the machines that Terraform creates for a group. The Terraform module takes the instance
+/// names and returns the addresses.
 ///
-/// The manager notes each machine before it installs anything there. It applies no plan that
-/// deletes such a machine, unless the command is meant to.
+/// The manager records each machine before installing anything on it. It never applies a plan that
+/// deletes a recorded machine, unless that is the purpose of the command.
 ///
-/// Owner: the thread of the command, which holds the group's lock.
+/// Owner: the thread that runs the command, which holds the group's lock.
 public final class Cloud {
   private static final String WAIT_FOR_LOCK = "-lock-timeout=15m";
   private static final String PLAN = "tfplan";
@@ -52,7 +52,7 @@ public final class Cloud {
   private final Path folder;
   private final JsonNode known;
   private final TerraformProgram terraform;
-  private List<String> names = List.of(); // this and the following belong to the plan
+  private List<String> names = List.of(); // this and the next fields describe the plan
   private TerraformPlan plan = new TerraformPlan(Json.MAPPER.createObjectNode());
   private final Set<String> lost = new TreeSet<>();
 
@@ -78,10 +78,11 @@ public final class Cloud {
     return known.has(name);
   }
 
-  /// Plans for a machine for each instance, and deletes the machines that a recovery has given up.
+  /// Creates a plan with one machine per instance. The plan also deletes the machines that a
+  /// recovery has declared lost.
   ///
-  /// @param leaving an instance whose machine is deleted; null: none
-  /// @param force also if Terraform has lost track of that machine
+  /// @param leaving the instance whose machine should be deleted, or null
+  /// @param force whether to continue even if Terraform has lost track of that machine
   /// @return the instances whose machines no longer exist, or are tainted
   public Set<String> plan(@Nullable String leaving, boolean force) throws IOException {
     names = allNames().stream().filter(name -> !name.equals(leaving)).toList();
@@ -95,7 +96,7 @@ public final class Cloud {
     return lost;
   }
 
-  /// What the plan says about resources at Scaleway.
+  /// Returns the Scaleway resources in the plan.
   public ScalewayPlan planned() {
     return new ScalewayPlan(plan);
   }
@@ -151,7 +152,8 @@ public final class Cloud {
       }
     } finally {
       if (before != null
-          && !known.isEmpty()) { // people run Terraform here too, and have not agreed to this yet
+          // users may run Terraform here by hand, and have not approved this change yet
+          && !known.isEmpty()) {
         PrivateFile.replace(configuration(), before);
       }
     }
@@ -170,7 +172,7 @@ public final class Cloud {
         }
       }
       case MISSING -> {
-        // The second file says where a remote state is.
+        // The second file records the location of a remote state.
         if (Stream.of("terraform.tfstate", ".terraform/terraform.tfstate")
             .allMatch(file -> folder.resolve(file).toFile().length() == 0)) {
           giveUp(
@@ -192,7 +194,8 @@ public final class Cloud {
     }
   }
 
-  /// Only `--force` lets the manager forget a machine that may still cost money.
+  /// Fails unless `--force` is given and the machine may be deleted, because a machine that the
+  /// manager forgets may still cost money.
   private void giveUp(
       String name, String address, String reason, Predicate<String> mayDelete, boolean force)
       throws IOException {
@@ -212,9 +215,9 @@ public final class Cloud {
             .formatted(name, address));
   }
 
-  /// Shows the plan.
+  /// Shows the plan and asks the user to approve it.
   ///
-  /// @param notes what else the user should know
+  /// @param notes additional lines to show
   /// @throws PlanDeclinedException unless the user agrees
   public void approve(List<String> notes) throws IOException {
     if (plan.changes().isEmpty()) {
@@ -277,7 +280,7 @@ public final class Cloud {
         settings.variables() == null
             ? Json.MAPPER.createObjectNode()
             : settings.variables().deepCopy();
-    // Terraform would copy a module with an absolute path, which breaks the paths in it.
+    // With an absolute path, Terraform would copy the module, which breaks the paths inside it.
     String source = folder.toRealPath().relativize(module.toRealPath()).toString();
     call.put("source", source.startsWith("../") ? source : "./" + source)
         .put("group", files.name())
@@ -302,7 +305,8 @@ public final class Cloud {
             .formatted(call.toPrettyString().replaceAll("([$%])[{]", "$1$1{")));
   }
 
-  /// A group keeps its copy of the module, so that a newer manager does not change its machines.
+  /// Returns the folder with the group's copy of the Scaleway module. Each group keeps a copy, so
+  /// that a newer manager does not change its machines.
   private Path scaleway() throws IOException {
     Path file = Home.createPrivate(folder.resolve("scaleway")).resolve("main.tf");
     if (!Files.exists(file)) {
@@ -420,7 +424,7 @@ public final class Cloud {
         instance.settings());
   }
 
-  /// Waits until a new machine answers SSH and has finished its setup.
+  /// Waits until a new machine is reachable over SSH and has finished its setup.
   public void awaitBoot(Installation node, Duration timeout) throws IOException {
     Path booted =
         files
@@ -435,7 +439,7 @@ public final class Cloud {
         node,
         "wait for the machine",
         () -> {
-          // If the time runs out, the call says why the machine does not answer.
+          // After a timeout, the next call reports why the machine does not respond.
           var _ = steps.await(timeout, () -> answers(node.name()));
           node.callLong(
               null, "await_boot", Objects.requireNonNullElse(node.instance.clusterAddress(), ""));

@@ -14,13 +14,15 @@ import java.nio.file.Path;
 import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Finds what would stop an installation, before there are machines that cost money.
+/// Detects problems that would prevent an installation, before any machines that cost money are
+/// created.
 ///
-/// @param ownVersion of this program, which knows only its own keys
+/// @param ownVersion the version of this program, which can validate only the settings of its own
+///   version
 public record Preflight(GroupFiles files, Group group, PackageCache packages, String ownVersion) {
   private static final int WRONG_CONFIGURATION = 2;
 
-  /// @return what is left for the user to check
+  /// @return notes on what the user still has to check
   public List<String> run(String packageId, ScalewayPlan plan) throws IOException {
     List<ObjectNode> settings =
         group.instances().stream().map(group::settingsOf).distinct().toList();
@@ -74,7 +76,7 @@ public record Preflight(GroupFiles files, Group group, PackageCache packages, St
             .lines()
             .filter(line -> line.startsWith(file + ":"))
             .map(line -> line.replaceFirst("^.*?relais\\.yaml:[\\d:]* ", ""))
-            // Only the hosts have the files that settings name.
+            // Ignore errors that name a file, because those files exist only on the hosts.
             .filter(line -> !line.matches(".*[ '\"]/\\w.*"))
             .toList();
     if (!mistakes.isEmpty()) {

@@ -8,9 +8,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// What the manager knows about Scaleway, besides its module.
+/// Scaleway-specific logic that is not part of the Terraform module.
 public final class Scaleway {
-  /// Providers 2.81 and 2.82 cannot destroy a private NIC, so its machine goes on costing money.
+  /// Provider versions 2.81 and 2.82 cannot destroy a private NIC, so the NIC's machine keeps
+  /// costing money.
   private static final int PROVIDER_MINOR_MIN = 83;
 
   private static final Pattern LOCKED =
@@ -18,7 +19,8 @@ public final class Scaleway {
 
   private Scaleway() {}
 
-  /// Looks where the provider will look, because its own error comes late and gives no advice.
+  /// Checks for credentials in the same places as the Terraform provider, because the provider's
+  /// own error comes late and gives no advice.
   public static void requireCredentials(Map<String, String> environment) throws IOException {
     String configuration =
         environment.getOrDefault(
@@ -35,7 +37,8 @@ public final class Scaleway {
     }
   }
 
-  /// Corrects the copy of the module that a manager before 1.0 has made. Edits of the user stay.
+  /// Updates the provider version in a copy of the module that was created by a manager before 1.0.
+  /// Preserves the user's edits.
   static void requireNewProvider(Path module) throws IOException {
     String text = Files.readString(module);
     String corrected =
@@ -73,7 +76,8 @@ public final class Scaleway {
             """);
   }
 
-  /// Terraform keeps the provider of its lock file, unless it is told to upgrade.
+  /// Whether the lock file pins an outdated provider. Terraform keeps the pinned version unless it
+  /// is run with `-upgrade`.
   static boolean hasOldProvider(Path folder) throws IOException {
     Path lock = folder.resolve(".terraform.lock.hcl");
     return Files.exists(lock)

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Reads machines and firewall from a plan, so that edits of the module count too. In the plan for
-/// another cloud, it finds nothing.
+/// Reads the machines and firewall rules from a Terraform plan, so that edits to the module are
+/// taken into account. Finds nothing in the plan for another cloud.
 public record ScalewayPlan(TerraformPlan plan) {
   private static final String SERVER = "scaleway_instance_server";
   private static final Map<String, Integer> GLIBC_MINOR =
@@ -30,7 +30,8 @@ public record ScalewayPlan(TerraformPlan plan) {
       return type.matches("(?i)(COPARM|AMP|\\w+-A)\\d.*") ? "arm64" : "amd64";
     }
 
-    /// An unknown image gets the benefit of the doubt.
+    /// Whether the image has glibc with at least this minor version. Returns true for an unknown
+    /// image.
     boolean hasGlibc(int minor) {
       return GLIBC_MINOR.getOrDefault(image, minor) >= minor;
     }
@@ -40,7 +41,7 @@ public record ScalewayPlan(TerraformPlan plan) {
     return machines("create|replace");
   }
 
-  /// That of the first machine; null: unknown.
+  /// Returns the processor architecture of the first machine, or null if it is unknown.
   public @Nullable String processor() {
     return machines(".*").stream().map(Machine::processor).findFirst().orElse(null);
   }
@@ -53,7 +54,8 @@ public record ScalewayPlan(TerraformPlan plan) {
         .toList();
   }
 
-  /// What the firewall accepts; empty: unknown.
+  /// Returns the ports and networks that the firewall accepts, or an empty list if they are
+  /// unknown.
   public List<Exposure.Opening> firewall() {
     List<Exposure.Opening> all = new ArrayList<>();
     for (JsonNode firewall : plan.after("scaleway_instance_security_group", ".*").toList()) {
@@ -73,7 +75,8 @@ public record ScalewayPlan(TerraformPlan plan) {
     return all;
   }
 
-  /// A field that is not set can be null, empty or 0.
+  /// Returns the value of a field, or `otherwise` if the field is unset, which can appear as null,
+  /// empty or 0.
   private static String text(JsonNode rule, String field, String otherwise) {
     String value = rule.path(field).asString("");
     return value.matches("0?") ? otherwise : value;

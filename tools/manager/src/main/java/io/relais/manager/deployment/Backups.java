@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record Backups(GroupFiles files, Steps steps, Secrets secrets) {
   private static final int AUTOMATIC_MAX = 3;
 
-  /// Keeps only the newest automatic backups.
+  /// Takes an automatic backup, and deletes all but the newest automatic backups.
   public void takeAutomatic(Installation from) throws IOException {
     Path folder = files.backups();
     steps.step(
@@ -36,8 +36,8 @@ public record Backups(GroupFiles files, Steps steps, Secrets secrets) {
         });
   }
 
-  /// @param target a file or a folder; null: the group's folder for backups
-  /// @return the file
+  /// @param target a file or a folder, or null for the group's backup folder
+  /// @return the backup file
   public Path take(Installation from, @Nullable Path target) throws IOException {
     Path destination =
         target == null ? Home.createPrivate(files.backups()) : target.toAbsolutePath();
@@ -51,7 +51,8 @@ public record Backups(GroupFiles files, Steps steps, Secrets secrets) {
     return file;
   }
 
-  /// Prefers a node that is ready. It needs no sudo, and tolerates unreachable hosts.
+  /// Chooses the node to back up, preferring a node that is ready. Does not need sudo, and
+  /// tolerates unreachable hosts.
   public Installation chooseSource(List<Installation> all) throws IOException {
     Installation responding = null;
     for (Installation node : all) {
@@ -87,7 +88,7 @@ public record Backups(GroupFiles files, Steps steps, Secrets secrets) {
             file);
   }
 
-  /// The current time, for the name of a file.
+  /// Formats the current time for use in a file name.
   static String timestamp(Steps steps) {
     return steps.surroundings.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(':', '-');
   }

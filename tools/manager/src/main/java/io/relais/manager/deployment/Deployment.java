@@ -26,10 +26,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// Brings the hosts from what was seen to what is wanted. Installing, repairing, adding and
-/// upgrading are all this, so the manager need not remember how far it got.
+/// Moves the hosts from their observed state to the desired state. Installing, repairing, adding
+/// and upgrading all use this one procedure, so the manager does not need to record its progress.
 ///
-/// Owner: the thread of the command.
+/// Owner: the thread that runs the command.
 public final class Deployment {
   private static final Duration READS_FILES_EACH = Duration.ofSeconds(3);
 
@@ -42,7 +42,7 @@ public final class Deployment {
   private final boolean clustered;
   private final Map<Installation, Release> wanted = new HashMap<>();
 
-  /// @param fleet has been surveyed
+  /// @param fleet the instances, whose hosts must already have been surveyed
   public Deployment(
       GroupFiles files,
       Group group,
@@ -57,7 +57,7 @@ public final class Deployment {
     this.steps = steps;
     this.packages = packages;
     this.secrets = secrets;
-    // The last node of a cluster stays a cluster, because its data is that of one.
+    // The last node of a cluster stays in cluster mode, because it has a cluster's data.
     clustered = fleet.all.size() > 1 || fleet.all.getFirst().seen().clustered();
     for (Installation node : fleet.all) {
       wanted.put(node, Release.of(group, node.instance, node.base, node.data, clustered, secrets));
@@ -68,7 +68,7 @@ public final class Deployment {
     return requireNonNull(wanted.get(node));
   }
 
-  /// Changes nothing.
+  /// Checks that the deployment can proceed, without changing anything.
   public void check() throws IOException {
     for (Map.Entry<String, JsonNode> member : fleet.members().entrySet()) {
       checkMember(member.getKey(), member.getValue());
@@ -77,7 +77,8 @@ public final class Deployment {
     checkMachines();
   }
 
-  /// Empty nodes do not vote, so they would wait for the others forever.
+  /// Fails if too few members still have data to form a majority. Nodes without data do not vote,
+  /// so they would wait for the others forever.
   private void requireMajorityWithData() throws IOException {
     List<String> members =
         files.installed().stream()
@@ -103,7 +104,8 @@ public final class Deployment {
         node -> steps.step(node, "check the machine", () -> checkMachine(node)));
   }
 
-  /// A slip in the file must not cost a node.
+  /// Rejects a group file that omits a cluster member or gives it another address, so that an
+  /// editing mistake cannot lose a node.
   private void checkMember(String name, JsonNode member) throws IOException {
     Instance listed =
         group.instances().stream()
@@ -173,7 +175,8 @@ public final class Deployment {
     }
   }
 
-  /// Before [#writeCertificates].
+  /// Fails unless the group is a Relais cluster with no pending changes. Call this before
+  /// [#writeCertificates].
   void requireNoOtherChange() throws IOException {
     if (!clustered || group.image() != null) {
       throw new IOException(
@@ -187,7 +190,8 @@ public final class Deployment {
     }
   }
 
-  /// Returns when the running nodes use them for new connections.
+  /// Writes the certificates to the hosts, and waits until the running nodes use them for new
+  /// connections.
   void writeCertificates(String stepTitle) throws IOException {
     steps.each(fleet.all, node -> steps.step(node, stepTitle, () -> node.configure(release(node))));
     steps.step(
@@ -213,7 +217,8 @@ public final class Deployment {
         id);
   }
 
-  /// Only before the first node changes, so that further attempts do not push this backup out.
+  /// Takes a backup only if no node has been changed yet, so that retries do not rotate out the
+  /// original backup.
   private void backUp() throws IOException {
     List<Installation> old =
         fleet.all.stream().filter(node -> !node.seen().good().isEmpty()).toList();
@@ -287,16 +292,17 @@ public final class Deployment {
     return becomesCluster(node) || !node.seen().packageId().equals(release(node).packageId());
   }
 
-  /// It runs with other files and has never become ready, so waiting will not help. One that has
-  /// worked with them may only be slow.
+  /// Whether the node is running an outdated release or configuration and has never become ready
+  /// with it, so that waiting will not help. A node that has been ready with its release before may
+  /// just be slow.
   private boolean isStuck(Installation node) throws IOException {
     return !(isCurrent(node) && isConfigured(node))
         && !node.seen().current().equals(node.seen().good())
         && node.health().equals(Installation.SILENT);
   }
 
-  /// Starts nodes together, because none is ready without a majority. Then tests the group, before
-  /// any running node is touched.
+  /// Starts the nodes in `down` together, because no node becomes ready without a majority. Then
+  /// tests the group before any running node is changed.
   private void bringUp(List<Installation> down, Set<Installation> outdated) throws IOException {
     Installation single = fleet.all.stream().filter(this::becomesCluster).findFirst().orElse(null);
     boolean formsCluster = single != null;
@@ -346,7 +352,8 @@ public final class Deployment {
     steps.step(node, "start", () -> node.call("activate", release(node).id()));
   }
 
-  /// A single node keeps serving until it can reach the nodes that will form a cluster with it.
+  /// Starts the nodes that will form a cluster with `single`. The single node keeps serving clients
+  /// until it can reach them.
   private void startNewcomers(Installation single, List<Installation> down) throws IOException {
     steps.each(
         fleet.all.stream().filter(node -> node != single).toList(),
@@ -394,7 +401,7 @@ public final class Deployment {
   private void connectFromHere(Installation node, String where, Steps.Action connect) {
     try {
       steps.step(node, "connect to " + where + " from here", connect);
-    } catch (IOException e) { // behind a jump host, that is as it should be
+    } catch (IOException e) { // expected if the node is behind a jump host
       steps.dialog.tell(
           "warning: "
               + e.getMessage()

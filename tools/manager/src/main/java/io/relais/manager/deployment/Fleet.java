@@ -26,12 +26,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// The running instances of a group, as one broker: waits for them, changes the members, and
-/// restarts one at a time.
+/// Treats the running instances of a group as one broker: waits for them, changes the cluster
+/// membership, and performs rolling restarts.
 ///
-/// Owner: the thread of the command.
+/// Owner: the thread that runs the command.
 public final class Fleet {
-  /// Under load, a node is always a few entries behind.
+  /// The maximum lag, in log entries, at which a node counts as caught up. Under load, a node is
+  /// always a few entries behind.
   private static final long LAG_MAX = 50;
 
   private static final long PROCESS_POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -51,7 +52,7 @@ public final class Fleet {
     this.timeout = timeout;
   }
 
-  /// The first of these nodes that works; null: none does.
+  /// Returns the first node that is up, or null if none is.
   static @Nullable Installation firstUp(List<Installation> nodes) throws IOException {
     for (Installation node : nodes) {
       if (node.isUp()) {
@@ -78,7 +79,8 @@ public final class Fleet {
     await(List.of(to), () -> from.reaches(to) ? null : to);
   }
 
-  /// For nodes that cannot become ready yet. Watches them long enough to see a start fail.
+  /// Waits long enough to detect a failed start, and throws if a node has failed. Used for nodes
+  /// that cannot become ready yet.
   public void requireRunning(List<Installation> nodes) throws IOException {
     steps.pause(FAILED_START_TIME);
     requireNoFailure(nodes);
@@ -99,7 +101,7 @@ public final class Fleet {
     awaitReady(nodes);
   }
 
-  /// Waits until these nodes work, vote, and have caught up.
+  /// Waits until these nodes are up, are voting members, and have caught up.
   void awaitReady(List<Installation> targets) throws IOException {
     await(
         targets,
@@ -132,12 +134,12 @@ public final class Fleet {
   }
 
   private interface Late {
-    /// A node that is not there yet; null: none.
+    /// Returns a node that does not yet meet the awaited condition, or null if all nodes do.
     @Nullable Installation find() throws IOException;
   }
 
-  /// Gives up early if the process of one of these nodes has failed, or if a new node cannot talk
-  /// to the others.
+  /// Waits until `late` finds no more nodes. Fails before the timeout if the process of a watched
+  /// node has failed, or if a new node cannot communicate with the others.
   private void await(List<Installation> watched, Late late) throws IOException {
     var watch = new Watch(watched);
     boolean isDone =
@@ -172,7 +174,7 @@ public final class Fleet {
     return all.size() == 1 ? List.of() : BlockedPort.findAmong(all, steps);
   }
 
-  /// Looks for reasons to end a wait before its timeout.
+  /// Detects failures that should end a wait before its timeout.
   private final class Watch {
     private final List<Installation> watched;
     private long processesNanos = steps.surroundings.nanos();
@@ -190,7 +192,7 @@ public final class Fleet {
       }
       if (steps.surroundings.nanos() - portsNanos > PORT_POLL_INTERVAL_NANOS) {
         List<BlockedPort> blocked = blockedPorts();
-        // A single failure can come from a node that was restarting.
+        // Require two failures in a row, because one can be caused by a node that was restarting.
         if (blocked.stream()
             .filter(blockedBefore::contains)
             .anyMatch(BlockedPort::affectsNewNode)) {
@@ -202,7 +204,8 @@ public final class Fleet {
     }
   }
 
-  /// The members by name. Empty if nobody can be asked yet, as in a dry run.
+  /// Returns the cluster members by name. The map is empty if no node can be queried yet, as in a
+  /// dry run.
   public Map<String, JsonNode> members() throws IOException {
     Installation up = firstUp(all);
     try {
@@ -219,7 +222,8 @@ public final class Fleet {
     return e.problem() != null && e.problem().status() == 401;
   }
 
-  /// With a key of its own, the manager does not mind if the user changes the password.
+  /// Creates an API key for the manager if it has no valid key. The key keeps working when the user
+  /// changes the password.
   public void ensureKey() throws IOException {
     if (!all.getFirst().isRelais
         || (steps.isDry ? secrets.apiKey() != null : !members().isEmpty())) {
@@ -247,7 +251,8 @@ public final class Fleet {
         });
   }
 
-  /// A password that the user has set comes first, because each wrong one lengthens a lockout.
+  /// Tries the password that the user has provided first, because each failed attempt lengthens the
+  /// lockout.
   private void signInAsAdmin(ApiClient api) throws IOException {
     String given = steps.surroundings.environment().get("RELAIS_PASSWORD");
     if ((given != null && signIn(api, given)) || signIn(api, secrets.firstPassword())) {
@@ -261,7 +266,8 @@ public final class Fleet {
     }
   }
 
-  /// Waits while earlier failures block the sign-in.
+  /// Signs in, and returns false if the password is wrong. Waits if earlier failures have caused a
+  /// lockout.
   private boolean signIn(ApiClient api, String password) throws IOException {
     var credentials = new Credentials("admin", password);
     long endNanos = steps.surroundings.nanos() + timeout.toNanos();
@@ -301,7 +307,7 @@ public final class Fleet {
         () -> change("DELETE", "/api/v1/nodes/" + name, null));
   }
 
-  /// Lets drained nodes accept clients again. A command that was cut off can leave one.
+  /// Lets drained nodes accept clients again. An interrupted command can leave a node drained.
   void undrain() throws IOException {
     for (Installation node : all) {
       if (node.health().equals("draining")) {
@@ -313,7 +319,8 @@ public final class Fleet {
     }
   }
 
-  /// Tries again for a while, because a cluster refuses changes while it elects a leader.
+  /// Sends an API request that changes the cluster. Retries for a while, because a cluster rejects
+  /// changes during a leader election.
   private void change(String method, String path, @Nullable Object body) throws IOException {
     var refusal = new AtomicReference<>("");
     boolean isDone =
@@ -336,10 +343,10 @@ public final class Fleet {
     }
   }
 
-  /// Restarts nodes one at a time, followers first. If one fails, it gets its old release back, and
-  /// the others stay as they are.
+  /// Restarts nodes one at a time, followers first. If a node fails, it is rolled back to its
+  /// previous release, and the other nodes are left as they are.
   ///
-  /// @param releases the ID of the release that each should run
+  /// @param releases the ID of the release that each node should run
   public void roll(Map<Installation, String> releases, String title) throws IOException {
     List<Installation> remaining =
         new ArrayList<>(all.stream().filter(releases::containsKey).toList());
@@ -379,9 +386,9 @@ public final class Fleet {
     }
   }
 
-  /// Gives nodes the last release that worked.
+  /// Rolls nodes back to their last working release.
   ///
-  /// @return the failure, with what has become of these nodes
+  /// @return the failure, with the outcome of the rollback added to its message
   IOException goBack(List<Installation> failed, IOException failure) {
     List<Installation> revertible =
         failed.stream().filter(node -> !node.seen().good().isEmpty()).toList();

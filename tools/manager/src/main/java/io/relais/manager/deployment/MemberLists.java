@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
 /// Updates `cluster.members` on the hosts after a removal, without a restart. A node that starts
 /// without a cluster, as after a restore, waits for all members that its configuration lists.
 ///
-/// @param versions of the group that the hosts may be running. The group's file may have edits that
-///   the hosts have not seen, and that a removal must not apply
+/// @param versions the versions of the group definition that the hosts may be running. The group's
+///   file may have edits that have not been deployed, and a removal must not apply them
 public record MemberLists(List<Group> versions, Secrets secrets, Steps steps) {
-  /// Warns about each instance that it cannot update.
+  /// Removes an instance from the configuration of the other instances. Warns about each instance
+  /// that cannot be updated.
   ///
-  /// @param reached those of `all` that have been surveyed
+  /// @param reached the subset of `all` whose hosts have been surveyed
   public void remove(String removed, List<Installation> all, List<Installation> reached)
       throws IOException {
     Map<Installation, Release> releases = new LinkedHashMap<>();

@@ -49,7 +49,8 @@ public record NewInstances(GroupFiles files, Steps steps) {
     return from.withInstances(all);
   }
 
-  /// A lost host that comes back must not pass for a new instance, so its name is not used again.
+  /// Returns the next unused name. The names of lost instances are not reused, so that a lost host
+  /// that comes back is not mistaken for a new instance.
   private String nextName(List<Instance> all) throws IOException {
     String prefix = files.name() + "-";
     return prefix
@@ -62,7 +63,7 @@ public record NewInstances(GroupFiles files, Steps steps) {
                 .orElse(0));
   }
 
-  /// Includes groups that are not running now.
+  /// Returns the ports of all local groups, including groups that are not running.
   private Set<Integer> localPorts(Group thisGroup) throws IOException {
     Set<Integer> taken = new HashSet<>();
     thisGroup.instances().forEach(instance -> taken.addAll(instance.ports().all()));

@@ -18,13 +18,13 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Prepares the hosts for a new cluster: one gets the data of a backup or of the newest survivor,
-/// and the others move their data aside. A [Deployment] then starts the nodes.
+/// Prepares the hosts for a new cluster: one host gets the data of a backup or of the newest
+/// survivor, and the other hosts move their data aside. A [Deployment] then starts the nodes.
 ///
-/// After an interruption, it begins again. That loses nothing, because it never deletes data, and
-/// because the node with the newest data keeps it.
+/// An interrupted rebuild starts again from the beginning. Nothing is lost, because a rebuild never
+/// deletes data, and because the node with the newest data keeps that data.
 ///
-/// Owner: the thread of the command.
+/// Owner: the thread that runs the command.
 public final class Rebuild {
   private final GroupFiles files;
   private final Survivors survivors;
@@ -33,7 +33,7 @@ public final class Rebuild {
   private final Steps steps;
   private final Secrets secrets;
 
-  /// @param deployment of the group without its lost instances
+  /// @param deployment a deployment of the group without its lost instances
   public Rebuild(
       GroupFiles files, Survivors survivors, Deployment deployment, Steps steps, Secrets secrets) {
     this.files = files;
@@ -46,7 +46,7 @@ public final class Rebuild {
 
   // ---- restore
 
-  /// Changes nothing.
+  /// Shows the restore plan and asks the user to approve it, without changing anything.
   public void approveRestore(Backup backup) throws IOException {
     approve(
         List.of(
@@ -113,7 +113,7 @@ public final class Rebuild {
 
   // ---- recover
 
-  /// Changes nothing.
+  /// Shows the recovery plan and asks the user to approve it, without changing anything.
   public void approveRecovery() throws IOException {
     if (withData().isEmpty()) {
       throw noData();
@@ -190,7 +190,7 @@ public final class Rebuild {
     steps.dialog.tell("warning: " + node.name() + ": " + reason);
   }
 
-  // ---- for both
+  // ---- shared by restore and recover
 
   private void approve(List<String> first, boolean replacesAuthority, String last, String loss)
       throws IOException {
@@ -239,7 +239,8 @@ public final class Rebuild {
                 () -> node.call("set_aside", folder)));
   }
 
-  /// The nodes of lost hosts can then no longer connect to the cluster.
+  /// Replaces the cluster's CA, so that the nodes on lost hosts can no longer connect to the
+  /// cluster.
   private void replaceAuthority() throws IOException {
     steps.step(
         "replace the cluster's CA",

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// How far a [Rebuild] has come. While it replaces the data, the hosts cannot tell that their data
-/// does not belong together, so this is the only progress that the manager stores.
+/// The progress of a [Rebuild]. This is the only progress that the manager stores. It is needed
+/// because, while the data is being replaced, the hosts cannot detect that their data is
+/// inconsistent with each other.
 public enum RebuildProgress {
   NONE,
   RESTORE,
@@ -44,7 +45,7 @@ public enum RebuildProgress {
     return Files.readString(file(files)).strip();
   }
 
-  /// @param arguments of the command, so that the user can repeat it
+  /// @param arguments the arguments of the command, stored so that the user can repeat it
   public void write(GroupFiles files, List<String> arguments) throws IOException {
     if (this == NONE) {
       Files.deleteIfExists(file(files));
@@ -53,7 +54,7 @@ public enum RebuildProgress {
     }
   }
 
-  /// What is left to do; null: nothing.
+  /// Returns instructions for finishing the rebuild, or null if no rebuild is unfinished.
   public static @Nullable String advice(GroupFiles files) throws IOException {
     return switch (read(files)) {
       case NONE -> null;
@@ -64,7 +65,8 @@ public enum RebuildProgress {
     };
   }
 
-  /// Nodes that started now could create an empty cluster, or two clusters.
+  /// Fails while the data is being replaced, because nodes that start at that point could form an
+  /// empty cluster, or two clusters.
   public void requireDataInPlace(GroupFiles files) throws IOException {
     if (this == RESTORE || this == RECOVER) {
       throw new WrongCommandException(requireNonNull(advice(files)));

@@ -6,12 +6,13 @@ import java.time.format.DateTimeParseException;
 import java.util.Comparator;
 import java.util.List;
 
-/// What `relais cluster recover` has kept on a node.
+/// Describes the data that `relais cluster recover` has recovered on a node.
 ///
-/// @param notes what may be missing
+/// @param notes warnings about data that may be missing
 public record RecoveredLog(Instant logTime, long position, List<String> notes) {
-  /// The time comes first, because a former leader can have many entries that no other node has
-  /// confirmed, and still lack what a later leader has acknowledged.
+  /// Sorts from oldest to newest. Compares the log time before the position, because a former
+  /// leader can have many entries that no other node has confirmed, and still lack entries that a
+  /// later leader has acknowledged.
   public static final Comparator<RecoveredLog> BY_AGE =
       Comparator.comparing(RecoveredLog::logTime).thenComparingLong(RecoveredLog::position);
 

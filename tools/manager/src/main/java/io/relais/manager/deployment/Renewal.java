@@ -5,12 +5,13 @@ import io.relais.manager.secrets.Secrets;
 import java.io.IOException;
 import java.util.List;
 
-/// Gives the nodes of a group new certificates while they run. A new authority takes three rounds,
-/// so that any two nodes trust each other at any moment. Running it again continues.
+/// Gives the running nodes of a group new certificates. Replacing the CA takes three rounds, so
+/// that every two nodes trust each other at all times. Running an interrupted renewal again resumes
+/// it.
 ///
-/// Owner: the thread of the command.
+/// Owner: the thread that runs the command.
 public final class Renewal {
-  /// Plans for the files that the secrets have at the moment.
+  /// Creates a deployment from the current certificate files in `Secrets`.
   public interface Deployments {
     Deployment now() throws IOException;
   }

@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 
 /// The instances of a group after a disaster.
 ///
-/// @param reached those whose hosts have been surveyed
-/// @param lost the others
-/// @param problems why each of the lost hosts could not be surveyed
+/// @param reached the instances whose hosts could be surveyed
+/// @param lost the other instances
+/// @param problems for each lost host, the reason why it could not be surveyed
 public record Survivors(
     List<Installation> reached, List<Installation> lost, List<String> problems) {
   private static final Duration ELECTION_MAX = Duration.ofSeconds(20);
@@ -43,7 +43,8 @@ public record Survivors(
         lost.stream().map(node -> requireNonNull(failures.get(node))).toList());
   }
 
-  /// Whether the cluster works. It waits for an election if enough nodes run.
+  /// Whether the cluster is operational. Waits for a leader election if a majority of the nodes is
+  /// running.
   public boolean haveMajority(Steps steps) throws IOException {
     List<Installation> running = reached.stream().filter(node -> node.seen().isRunning()).toList();
     boolean mayElect = 2 * running.size() > reached.size() + lost.size();
@@ -51,7 +52,8 @@ public record Survivors(
         mayElect ? ELECTION_MAX : Duration.ZERO, () -> Fleet.firstUp(running) != null);
   }
 
-  /// A recovery can lose data and replaces the CA, so it is only for nodes that cannot start.
+  /// Fails if starting the stopped nodes would restore the majority. A recovery can lose data and
+  /// replaces the CA, so it is only for nodes that cannot start.
   public void requireNoStartWouldHelp() throws IOException {
     List<Installation> intact =
         reached.stream()
@@ -66,10 +68,11 @@ public record Survivors(
     }
   }
 
-  /// Requires that the user has named exactly the unreachable hosts as lost for good.
+  /// Requires the user to have declared exactly the unreachable hosts as permanently lost.
   ///
-  /// @param named each is the name, the host or the address of an instance
-  /// @param lostBefore may be named again, so that an interrupted command can be repeated
+  /// @param named the instances declared lost, each given by its name, host or address
+  /// @param lostBefore instances that were declared lost earlier. They may be named again, so that
+  ///   an interrupted command can be repeated
   public void requireNamed(List<String> named, List<Instance> lostBefore) throws IOException {
     List<Installation> all = Stream.concat(reached.stream(), lost.stream()).toList();
     for (String word : named) {
@@ -113,7 +116,8 @@ public record Survivors(
     return nodes.stream().map(Installation::name).collect(joining(separator));
   }
 
-  /// A host that refuses SSH can still run its node, and even be part of a majority.
+  /// Fails if the cluster port of a lost node accepts connections. A host that refuses SSH can
+  /// still be running its node, which may even be part of a majority.
   public void requireLostNodesDown() throws IOException {
     for (Installation target : lost) {
       for (Installation source : reached) {
@@ -138,7 +142,7 @@ public record Survivors(
     return lost.stream().map(node -> node.instance).toList();
   }
 
-  /// Empty if no instance is lost.
+  /// Returns a warning about the hosts of lost instances, or an empty list if no instance is lost.
   public static List<String> warning(List<Instance> lost) {
     return lost.isEmpty()
         ? List.of()

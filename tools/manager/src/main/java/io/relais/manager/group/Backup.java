@@ -5,11 +5,11 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A backup to restore, with what decrypts its stored secrets.
+/// A backup to restore, and the key that decrypts its stored secrets.
 public record Backup(Path file, Key key) {
   public sealed interface Key {}
 
-  /// @param text null: the passphrase of the group
+  /// @param text the passphrase, or null to use the group's passphrase
   public record Passphrase(@Nullable String text) implements Key {
     @Override
     public String toString() {

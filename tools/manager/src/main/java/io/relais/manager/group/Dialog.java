@@ -4,24 +4,25 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How the manager talks to its user. Any thread may call it.
+/// The manager's interface to its user. May be called from any thread.
 public interface Dialog {
-  /// A step begins. In a dry run, it would.
+  /// Called when a step begins, or would begin in a dry run.
   void begins(String step);
 
-  /// A step has ended.
+  /// Called when a step has ended.
   void ended(String step, boolean succeeded, Duration took);
 
   void tell(String line);
 
-  /// Shows what Terraform would create, change and delete, and asks whether it may.
+  /// Shows a plan, such as the resources that Terraform would create, change and delete, and
+  /// returns whether the user approves it.
   boolean approves(List<String> plan);
 
-  /// @return null if there is none, or nobody to ask
+  /// @return the sudo password, or null if there is none or the user cannot be prompted
   @Nullable String sudoPassword();
 
-  /// The current password of `admin`, in case the manager needs a new API key.
+  /// Returns the current password of `admin`, which the manager needs to create a new API key.
   ///
-  /// @return null if there is none, or nobody to ask
+  /// @return null if there is none or the user cannot be prompted
   @Nullable String adminPassword();
 }

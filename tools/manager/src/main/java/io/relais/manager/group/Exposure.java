@@ -8,15 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Tells the user who will reach which ports of the machines, and whether devices have TLS.
+/// Describes to the user which networks can reach which ports of the machines, and whether devices
+/// use TLS.
 ///
-/// @param firewall empty: unknown
+/// @param firewall the firewall's openings, or an empty list if they are unknown
 public record Exposure(Group group, List<Opening> firewall) {
   public static final String EVERYBODY = "0.0.0.0/0";
 
   public record Opening(String ports, String network) {}
 
-  /// Checks a network that the user has typed. A single address gets its prefix length.
+  /// Validates a network that the user has entered. Appends the prefix length to a single address.
   static String network(String typed) {
     String[] parts = typed.split("/", 2);
     int bits = typed.contains(":") ? 128 : 32;
@@ -72,7 +73,7 @@ public record Exposure(Group group, List<Opening> firewall) {
     return network.endsWith("/0") ? "the whole internet" : network;
   }
 
-  /// What listens, by port.
+  /// Returns the name of the service on each port.
   private Map<String, String> services() {
     Map<String, String> all = new LinkedHashMap<>(Map.of("22", "SSH"));
     for (Instance instance : group.instances()) {

@@ -10,18 +10,20 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
-/// What the user wants: the contents of a group's file.
+/// The desired state of a group, as stored in the group's file.
 ///
-/// @param terraform how Terraform creates the machines; null: it does not
-/// @param image of another broker; null: Relais
-/// @param packageId of the package that the instances should run; null: the manager's own
-/// @param dockerVersion for hosts that have no Docker; null: the newest that apt offers
-/// @param sshOptions further arguments for `ssh`
-/// @param listen the address on which MQTT and WebSocket listen; null: loopback on this machine,
-///   and all addresses on hosts
-/// @param devices how they connect; null: without TLS
-/// @param dashboard who can reach the dashboard and the API; null: only the host itself
-/// @param settings of Relais, as in its configuration file
+/// @param terraform how Terraform creates the machines, or null if Terraform is not used
+/// @param image the container image of another broker, or null for Relais
+/// @param packageId the ID of the package that the instances should run, or null for the manager's
+///   own package
+/// @param dockerVersion the version to install on hosts without Docker, or null for the newest
+///   version that apt offers
+/// @param sshOptions additional arguments for `ssh`
+/// @param listen the bind address for MQTT and WebSocket. If null, local instances bind to
+///   loopback, and remote instances to all addresses
+/// @param devices how devices connect. If null, they connect without TLS
+/// @param dashboard who can reach the dashboard and the API. If null, only the host itself can
+/// @param settings Relais settings, in the format of its configuration file
 public record Group(
     Provider provider,
     @Nullable Terraform terraform,
@@ -38,7 +40,8 @@ public record Group(
     List<Instance> instances) {
   public static final int INSTANCES_MAX = 15;
 
-  /// The Terraform variable with the networks that the firewall admits to the dashboard.
+  /// The Terraform variable that lists the networks from which the firewall allows access to the
+  /// dashboard.
   public static final String DASHBOARD_FROM = "dashboard_from";
 
   private static final List<String> OF_THE_MANAGER =
@@ -61,8 +64,8 @@ public record Group(
     }
   }
 
-  /// @param module a folder; null: the module for Scaleway
-  /// @param variables of the module
+  /// @param module the folder of the Terraform module, or null for the built-in Scaleway module
+  /// @param variables the module's input variables
   public record Terraform(@Nullable String module, @Nullable ObjectNode variables) {
     public Terraform {
       require(
@@ -86,7 +89,7 @@ public record Group(
     }
   }
 
-  /// How Relais gets there.
+  /// How Relais is installed on the hosts.
   public enum Software {
     @JsonProperty("package")
     PACKAGE,
@@ -94,7 +97,7 @@ public record Group(
     DOCKER
   }
 
-  /// Which listeners the devices get.
+  /// Which listeners are available to devices.
   public enum Devices {
     @JsonProperty("plain")
     PLAIN,
@@ -173,12 +176,14 @@ public record Group(
         && !terraform.variables().path(DASHBOARD_FROM).isEmpty();
   }
 
-  /// Whether opening the dashboard needs the networks for a firewall rule.
+  /// Whether the user still has to specify networks for the firewall rule before the dashboard can
+  /// be opened.
   public boolean lacksDashboardNetworks() {
     return provider == Provider.SCALEWAY && !hasDashboardNetworks(terraform);
   }
 
-  /// The address of an instance's dashboard on the network; null if it listens on loopback.
+  /// Returns the network URL of an instance's dashboard, or null if the dashboard listens on
+  /// loopback.
   public @Nullable String dashboardUrl(Instance instance) {
     return dashboard == Dashboard.HTTPS && !instance.address().isEmpty()
         ? instance.httpsUrl()
@@ -189,7 +194,8 @@ public record Group(
     return provider.isCloud() || image != null ? Software.DOCKER : Software.PACKAGE;
   }
 
-  /// For a new group. A file without the key keeps its ports.
+  /// Returns the default `devices` setting for a new group. An existing file without that setting
+  /// keeps its ports.
   public static @Nullable Devices usualDevices(Provider provider, @Nullable String image) {
     return provider.isCloud() && image == null ? Devices.TLS : null;
   }
@@ -224,7 +230,8 @@ public record Group(
     return all;
   }
 
-  /// Sections are merged, and everything else is replaced.
+  /// Merges `over` into `into`. Nested objects are merged recursively, and all other values are
+  /// replaced.
   private static void merge(ObjectNode into, @Nullable ObjectNode over) {
     if (over == null) {
       return;
@@ -239,7 +246,7 @@ public record Group(
         });
   }
 
-  /// Whether the settings replace the listeners of the manager.
+  /// Whether the user's settings replace the listeners that the manager would configure.
   public boolean hasOwnListeners(Instance instance) {
     return settingsOf(instance).has("listeners");
   }
@@ -253,14 +260,15 @@ public record Group(
     return devices != Devices.TLS && !hasOwnListeners(instance);
   }
 
-  /// Where devices reach an instance; empty until it has a machine.
+  /// Returns the address at which devices reach an instance, or an empty string until the instance
+  /// has a machine.
   public String mqtt(Instance instance) {
     return devices == Devices.TLS && !instance.address().isEmpty()
         ? Instance.joined(instance.address(), Instance.Ports.MQTT_TLS)
         : instance.mqtt();
   }
 
-  /// Null if the group runs Relais.
+  /// Returns the broker that the group runs instead of Relais, or null if the group runs Relais.
   public @Nullable OtherBroker otherBroker() {
     return image == null ? null : OtherBroker.of(image);
   }
@@ -290,12 +298,12 @@ public record Group(
     }
   }
 
-  /// A group of processes on this machine.
+  /// Returns a group whose instances are processes on this machine.
   public static Group local(List<Instance> instances) {
     return of(Provider.LOCAL, null, Software.PACKAGE, null).withInstances(instances);
   }
 
-  /// A group without instances and settings.
+  /// Returns a group without instances or settings.
   public static Group of(
       Provider provider, @Nullable Terraform terraform, Software software, @Nullable String image) {
     return new Group(
@@ -348,7 +356,8 @@ public record Group(
         all);
   }
 
-  /// @param networks that a cloud's firewall admits to the dashboard; empty: as before
+  /// @param networks the networks from which the cloud's firewall allows access to the dashboard,
+  ///   or an empty list to keep the current networks
   public Group withDashboard(Dashboard access, List<String> networks) {
     Group admitting = this;
     if (!networks.isEmpty()) {
@@ -375,7 +384,8 @@ public record Group(
         instances);
   }
 
-  /// Ignores the ports, which the manager chooses for local instances.
+  /// Whether both groups have the same definition. Ignores the ports, which the manager chooses for
+  /// local instances.
   public boolean hasSameDefinition(Group other) {
     Function<Group, List<String>> hosts =
         group ->

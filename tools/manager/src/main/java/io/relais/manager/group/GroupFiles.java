@@ -28,7 +28,8 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
 import tools.jackson.dataformat.yaml.YAMLParser;
 import tools.jackson.dataformat.yaml.YAMLWriteFeature;
 
-/// The file of a group, `NAME.yaml`, and the folder `NAME.d` with what the manager keeps for it.
+/// The files of a group: its definition, `NAME.yaml`, and the `NAME.d` folder, in which the manager
+/// stores its data for the group.
 public record GroupFiles(Home home, String name) {
   public static final String FIRST_PASSWORD = "first-password";
   public static final String FOR_DEVICES = "devices-authority";
@@ -76,7 +77,7 @@ public record GroupFiles(Home home, String name) {
     return folder().resolve(FIRST_PASSWORD);
   }
 
-  /// The certificate that devices must trust.
+  /// Returns the path of the CA certificate that devices must trust.
   public Path devicesAuthority() {
     return folder().resolve(FOR_DEVICES + ".crt");
   }
@@ -85,7 +86,7 @@ public record GroupFiles(Home home, String name) {
     return folder().resolve("backups");
   }
 
-  /// The newest first.
+  /// Returns the backup files, newest first.
   public List<Path> listBackups() throws IOException {
     return Home.list(backups()).stream()
         .filter(file -> file.toString().endsWith(".zip"))
@@ -151,7 +152,8 @@ public record GroupFiles(Home home, String name) {
       }
       return read;
     } catch (JacksonException e) {
-      // These are found at the end of their section, so the line would mislead.
+      // Unknown settings and invalid values are detected at the end of their section, so the line
+      // number would be misleading.
       boolean hasLine =
           e.getLocation() != null
               && !(e instanceof UnrecognizedPropertyException)
@@ -165,7 +167,8 @@ public record GroupFiles(Home home, String name) {
     }
   }
 
-  /// Refuses what would change its meaning when the manager writes it again.
+  /// Rejects aliases and number formats whose meaning would change when the manager rewrites the
+  /// file.
   private static void requirePlainValues(Path file) throws IOException {
     try (var parser = (YAMLParser) YAML.createParser(Files.readAllBytes(file))) {
       while (parser.nextToken() != null) {
@@ -210,19 +213,21 @@ public record GroupFiles(Home home, String name) {
     PrivateFile.replace(file(), HEAD.replace("GROUP", name) + YAML.writeValueAsString(group));
   }
 
-  /// Remembers what the hosts have, for the day when somebody damages the file.
+  /// Saves a copy of the definition that the hosts are running, in case the group's file is damaged
+  /// later.
   public void keepCopy(Group group) throws IOException {
     PrivateFile.replace(copy(), HEAD.replace("GROUP", name) + YAML.writeValueAsString(group));
   }
 
-  /// The group as it was last installed; empty: it never was.
+  /// Returns the group as it was last installed, or empty if it was never installed.
   public Optional<Group> installed() throws IOException {
     return Files.exists(copy())
         ? Optional.of(read(copy())).filter(group -> group.packageId() != null)
         : Optional.empty();
   }
 
-  /// The group as it was created, if its installation was attempted and has never succeeded.
+  /// Returns the group as it was created, if its installation was attempted and has never
+  /// succeeded.
   public Optional<Group> failedInstallation() throws IOException {
     return Files.exists(folder().resolve(ATTEMPTED)) && Files.exists(copy())
         ? Optional.of(read(copy())).filter(group -> group.packageId() == null)
@@ -233,7 +238,8 @@ public record GroupFiles(Home home, String name) {
     Home.touch(folder().resolve(ATTEMPTED));
   }
 
-  /// The instances that a restore or a recovery has given up, as they were in the group's file.
+  /// Returns the instances that a restore or a recovery has declared lost, as they were defined in
+  /// the group's file.
   public List<Instance> lostInstances() throws IOException {
     Path file = folder().resolve(LOST);
     try {
@@ -252,12 +258,12 @@ public record GroupFiles(Home home, String name) {
 
   public void createFolder() throws IOException {
     Home.createPrivate(folder());
-    if (Home.list(home.state()).size() == 1) { // the folder is new, and serves nothing else
+    if (Home.list(home.state()).size() == 1) { // the state folder is new and has no other use
       Files.setPosixFilePermissions(home.state(), PosixFilePermissions.fromString("rwx------"));
     }
   }
 
-  /// Keeps other managers away until the result is closed, or this process ends.
+  /// Locks the group against other managers until the result is closed or this process exits.
   public Closeable lock() throws IOException {
     createFolder();
     Path file = Home.touch(folder().resolve("lock"));

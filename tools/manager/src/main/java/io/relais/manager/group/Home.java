@@ -12,17 +12,17 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
-/// The folders of the manager.
+/// The manager's folders.
 ///
-/// @param state for groups. Only its owner can read it
-/// @param cache for packages
+/// @param state the folder for groups, which only its owner can read
+/// @param cache the folder for packages
 public record Home(Path state, Path cache) {
   public Home {
     state = state.toAbsolutePath().normalize();
     cache = cache.toAbsolutePath().normalize();
   }
 
-  /// The usual folders of this platform, unless `RELAIS_MANAGER_HOME` says otherwise.
+  /// Returns the platform's default folders. `RELAIS_MANAGER_HOME` overrides the state folder.
   public static Home of(Map<String, String> environment) {
     BiFunction<String, Path, Path> fromEnvironment =
         (name, fallback) ->
@@ -41,7 +41,7 @@ public record Home(Path state, Path cache) {
             .resolve("relais"));
   }
 
-  /// By name.
+  /// Returns all groups, sorted by name.
   public List<GroupFiles> groups() throws IOException {
     return list(state).stream()
         .map(file -> file.getFileName().toString())
@@ -64,7 +64,7 @@ public record Home(Path state, Path cache) {
         folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
   }
 
-  /// Creates a file for its owner alone, unless it exists.
+  /// Creates a file that only its owner can access, unless the file exists.
   public static Path touch(Path file) throws IOException {
     Files.newByteChannel(
             file,

@@ -11,11 +11,13 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// One node of a group.
 ///
-/// @param host the destination for `ssh`; null: this machine, or one that Terraform has yet to
-///   create
-/// @param address where clients reach it; empty until Terraform has created the machine
-/// @param clusterAddress where the other nodes reach it; null: the same
-/// @param settings of Relais, on top of those of the group
+/// @param host the destination for `ssh`, or null for this machine or for a machine that Terraform
+///   has yet to create
+/// @param address the address at which clients reach the node. It is empty until Terraform has
+///   created the machine
+/// @param clusterAddress the address at which the other nodes reach the node, or null to use
+///   `address`
+/// @param settings Relais settings that override the group's settings
 public record Instance(
     String name,
     @Nullable String host,
@@ -27,7 +29,7 @@ public record Instance(
       " needs an address: a host name or an IP address, without a port";
   private static final String ADDRESS = "[\\w:][\\w.:-]*";
 
-  /// @param cluster the port 100 above it is used too
+  /// @param cluster the cluster port. The node also uses this port plus 100
   public record Ports(int mqtt, int websocket, int dashboard, int cluster) {
     public static final Ports USUAL = new Ports(1883, 8083, 18083, 7883);
     public static final int LOG_OFFSET = 100;
@@ -48,9 +50,10 @@ public record Instance(
       return List.of(mqtt, websocket, dashboard, cluster, cluster + LOG_OFFSET);
     }
 
-    /// The usual ports if they are free on this machine, or else the next free ones.
+    /// Returns the default ports if they are free on this machine, and otherwise the next free
+    /// ports.
     ///
-    /// @param taken gets the chosen ports
+    /// @param taken the ports to avoid. The chosen ports are added to it
     public static Ports free(Set<Integer> taken) {
       return new Ports(
           next(USUAL.mqtt, 0, taken),

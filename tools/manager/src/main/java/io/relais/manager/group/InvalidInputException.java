@@ -1,6 +1,6 @@
 package io.relais.manager.group;
 
-/// The user has asked for something that cannot be. Nothing was changed.
+/// The user's input is invalid. Nothing was changed.
 public final class InvalidInputException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

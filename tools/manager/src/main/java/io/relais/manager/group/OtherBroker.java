@@ -37,7 +37,8 @@ public enum OtherBroker {
       Pattern.compile(
           "(?:\\w[\\w.:-]*/)*(\\w[\\w.-]*)(?::(\\w[\\w.-]{0,63}))?(?:@sha256:\\p{XDigit}{64})?");
 
-  /// Mosquitto applies these to the listener above them. Without one, it opens port 1883 twice.
+  /// Matches the options that Mosquitto applies to the preceding listener. If no listener precedes
+  /// them, Mosquitto opens port 1883 twice.
   private static final Pattern OF_A_LISTENER =
       Pattern.compile(
           "bind_interface|http_dir|max_(connections|qos|topic_alias)|mount_point|socket_domain"
@@ -70,7 +71,7 @@ public enum OtherBroker {
                         + " eclipse-mosquitto:2. For Relais in a container, use --software docker"));
   }
 
-  /// Its version reads like `emqx-5.0.9`.
+  /// Returns the package ID for an image. The version part of the ID looks like `emqx-5.0.9`.
   public static String packageId(String image) throws IOException {
     String tag = IMAGE.matcher(image).replaceFirst("$2");
     return "%s-%s-%s"
@@ -85,7 +86,8 @@ public enum OtherBroker {
     return this == EMQX;
   }
 
-  /// The user's settings, and the defaults that they do not replace.
+  /// Returns the configuration text, which consists of the user's settings and the defaults that
+  /// they do not override. Listener options are written below each `listener` line.
   public String configuration(ObjectNode settings) {
     var listenerOptions = new StringBuilder();
     var lines = new StringJoiner("\n", "", "\n");

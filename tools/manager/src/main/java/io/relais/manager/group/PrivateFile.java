@@ -15,12 +15,12 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/// A file that only its owner may read, replaced as a whole: who reads it sees the old or the new
-/// text, never a part.
+/// Writes files that only their owner can read. A file is replaced atomically, so a reader sees
+/// either the old or the new content, never a partial file.
 public final class PrivateFile {
   private PrivateFile() {}
 
-  /// What is written into a file.
+  /// Writes the content of a text file.
   public interface Content {
     void writeTo(Writer out) throws IOException;
   }
@@ -33,7 +33,7 @@ public final class PrivateFile {
     replaceBytes(file, bytesOf(content));
   }
 
-  /// What is written into a file that is no text.
+  /// Writes the content of a binary file.
   public interface Bytes {
     void writeTo(OutputStream out) throws IOException;
   }
@@ -47,11 +47,11 @@ public final class PrivateFile {
   }
 
   public static void replaceBytes(Path file, Bytes content) throws IOException {
-    // Through a symbolic link, so that the link stays and its target is replaced.
+    // Resolve symbolic links, so that a link is kept and its target is replaced.
     Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
     Path folder = target.getParent();
     if (Files.isDirectory(target)
-        || !Files.isWritable(folder)) { // Java would name the temporary file
+        || !Files.isWritable(folder)) { // Java's own error would name the temporary file
       throw new FileSystemException(
           file.toString(),
           null,

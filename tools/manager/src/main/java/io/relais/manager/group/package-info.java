@@ -1,4 +1,4 @@
-/// Models the group that the user wants, and the files in which the manager stores it. Start with
+/// Models the desired state of a group, and the files in which the manager stores it. Start with
 /// `Group`.
 ///
 /// This package is internal.

@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// Checks whether a machine is fit for Relais: ports, disk, memory, open files, clock and kernel
-/// settings.
+/// Checks whether a machine is suitable for Relais: ports, disk, memory, open files, clock and
+/// kernel settings.
 public final class Doctor {
   /// @param level `ok`, `warning`, or `problem` if Relais would not work
-  /// @param fix empty if there is nothing to do
+  /// @param fix the recommended action, or an empty string if none is needed
   public record Finding(String level, String text, String fix) {
     public boolean isProblem() {
       return level.equals("problem");
@@ -29,7 +29,8 @@ public final class Doctor {
     return check(new LocalHost(data), ports, data.toAbsolutePath().normalize().toString(), false);
   }
 
-  /// @param installs whether a new node needs the ports, so that a running one is in the way
+  /// @param installs whether a new node is about to be installed, in which case a running node that
+  ///   uses the ports is a problem
   public static List<Finding> check(Host host, List<Integer> ports, String data, boolean installs)
       throws IOException {
     String text =

@@ -7,14 +7,14 @@ import java.util.function.Consumer;
 ///
 /// Owner: any thread.
 public interface Host extends AutoCloseable {
-  /// @param privileged with the rights to install Relais
-  /// @throws IOException if the machine cannot be reached, or the time is up
+  /// @param privileged whether to run with the privileges needed to install Relais
+  /// @throws IOException if the machine cannot be reached, or the script times out
   Programs.Result run(Script script, boolean privileged, Consumer<String> lines) throws IOException;
 
-  /// A port on the loopback of this machine that leads to a port on the loopback of the host.
+  /// Returns a loopback port on this machine that leads to the given loopback port on the host.
   int reach(int port) throws IOException;
 
-  /// A shell for the user.
+  /// Returns the command that opens an interactive shell on the host.
   ProcessBuilder shell() throws IOException;
 
   @Override

@@ -5,9 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/// This machine, with the rights of the user.
+/// The local machine. Commands run with the current user's privileges.
 ///
-/// @param folder where commands run, if it exists
+/// @param folder the working directory for commands, if it exists
 public record LocalHost(Path folder) implements Host {
   @Override
   public Programs.Result run(Script script, boolean privileged, Consumer<String> lines)

@@ -27,7 +27,8 @@ public final class Programs {
   private static final int QUOTED_LINES = 12;
 
   public record Result(int code, String out, String err) {
-    /// The output, if the program has succeeded.
+    /// Returns the standard output if the program has succeeded, and otherwise throws an exception
+    /// that quotes its error output.
     public String orFail() throws IOException {
       if (code == 0) {
         return out;
@@ -51,8 +52,8 @@ public final class Programs {
     return run(new ProcessBuilder(command), InputStream.nullInputStream(), limit, _ -> {});
   }
 
-  /// @param input is closed at the end
-  /// @param lines gets each line of both outputs as it comes
+  /// @param input the program's standard input, which is closed afterwards
+  /// @param lines receives each line of standard output and standard error as it arrives
   public static Result run(
       ProcessBuilder program, InputStream input, Duration limit, Consumer<String> lines)
       throws IOException {
@@ -95,11 +96,11 @@ public final class Programs {
         OutputStream to = process.getOutputStream()) {
       input.transferTo(to);
     } catch (IOException _) {
-      // The program has ended before it had read everything. Its exit code tells why.
+      // The program exited before reading all input. Its exit code gives the reason.
     }
   }
 
-  /// Removes control characters, so that a host cannot give commands to the user's terminal.
+  /// Removes control characters, so that a host cannot send commands to the user's terminal.
   public static String printable(ByteArrayOutputStream line) {
     return line.toString(StandardCharsets.UTF_8)
         .replaceAll("[\\p{Cc}\\p{Cf}&&[^\\t\\x{200C}\\x{200D}]]", "");
@@ -131,9 +132,9 @@ public final class Programs {
     return task;
   }
 
-  /// Gives a program the user's terminal.
+  /// Runs a program that is attached to the user's terminal.
   ///
-  /// @return its exit code
+  /// @return the program's exit code
   public static int interact(ProcessBuilder program) throws IOException {
     try {
       return program.inheritIO().start().waitFor();
@@ -147,12 +148,12 @@ public final class Programs {
     return new InterruptedIOException("interrupted");
   }
 
-  /// One word for `sh`.
+  /// Quotes a word for `sh`.
   public static String quoted(String word) {
     return word.matches("[\\w./:@+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
-  /// A line for `sh`.
+  /// Quotes each word for `sh`, and joins the words into a command line.
   public static String quoted(List<String> words) {
     return words.stream().map(Programs::quoted).collect(Collectors.joining(" "));
   }

@@ -16,27 +16,29 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Commands for `sh` on a host. They travel through its standard input, so no list of processes
-/// shows their secrets.
+/// A script for `sh` on a host. The script is sent through standard input, so that its secrets do
+/// not appear in the process list.
 ///
-/// @param input a file that the commands read; null: none
+/// @param input a file that the script reads from standard input, or null
 public record Script(String text, @Nullable Path input, Duration limit) {
-  /// Runs the first line of its input, and leaves the rest to the commands in it.
+  /// A shell command that decodes and runs the first line of standard input. The decoded script
+  /// reads the rest of the input.
   static final String READER = "read -r s && s=$(echo \"$s\" | base64 -d) && eval \"$s\"";
 
   private static final String BEGIN = "relais-manager:begin";
   private static final String END = "relais-manager:end";
 
-  /// Runs the commands between two markers, so that the output of login scripts is not taken for
-  /// theirs. A marker can follow other output on its line.
+  /// Runs the script between two markers, so that the output of login scripts is not mistaken for
+  /// its output. A marker may be preceded by other output on the same line.
   ///
-  /// @param lines gets each line of both outputs as it comes, without the markers
-  /// @return the standard output of the commands
-  /// @throws IOException if the commands have failed, or have not run to their end
+  /// @param lines receives each line of standard output and standard error as it arrives, without
+  ///   the markers
+  /// @return the standard output of the script
+  /// @throws IOException if the script has failed, or has not run to completion
   public String runOn(Host host, boolean privileged, Consumer<String> lines) throws IOException {
     String framed =
         String.join("\n", "echo " + BEGIN, "(", text, ")", "code=$?", "echo " + END, "exit $code");
-    var hasEnded = new AtomicBoolean(); // the result has only the beginning of a long output
+    var hasEnded = new AtomicBoolean(); // long output is truncated, so the result may lack END
     String output =
         host.run(
                 new Script(framed, input, limit),
@@ -60,14 +62,14 @@ public record Script(String text, @Nullable Path input, Duration limit) {
     return output.substring(begin + BEGIN.length(), end < begin ? output.length() : end).strip();
   }
 
-  /// @param before what a program in front of [#READER] reads
+  /// @param before input for a program that runs before [#READER], such as a password for sudo
   InputStream stream(String before) throws IOException {
     String line = Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     var head = new ByteArrayInputStream((before + line + "\n").getBytes(StandardCharsets.UTF_8));
     return input == null ? head : new SequenceInputStream(head, Files.newInputStream(input));
   }
 
-  /// Assigns variables, and adds scripts from the resources.
+  /// Builds the text of a script from variable assignments, followed by the given script resources.
   public static String of(Map<String, String> variables, String... resources) throws IOException {
     var text = new StringBuilder();
     variables.forEach(

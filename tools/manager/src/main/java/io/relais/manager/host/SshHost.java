@@ -23,19 +23,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A machine that the system's `ssh` reaches, with the user's configuration, agent and jump hosts.
-/// All commands and tunnels share one connection, which ends with this process. The first
-/// connection pins the key of the host.
+/// A machine that is reached through the system's `ssh`, with the user's configuration, agent and
+/// jump hosts. All commands and tunnels share one connection, which closes when this process exits.
+/// The first connection pins the host key.
 ///
-/// Owner: its lock while it connects. Any thread.
+/// Owner: may be used from any thread. Connecting is guarded by this object's lock.
 public final class SshHost implements Host {
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
   private static final int FAILURE_OF_SSH = 255;
   private static final String CONNECTED = "relais-connected";
 
-  /// How commands get the rights of root.
+  /// A way to run commands as root.
   ///
-  /// @param input what the command reads first
+  /// @param input text that the command reads from standard input before the script, such as the
+  ///   sudo password
   private record Root(String command, String input) {}
 
   private final String destination;
@@ -43,7 +44,7 @@ public final class SshHost implements Host {
   private final Path knownHosts;
   private final Supplier<@Nullable String> sudoPassword;
   private final Map<Integer, Integer> tunnels = new HashMap<>();
-  private @Nullable Path folder; // in /tmp, because the path of a socket must be short
+  private @Nullable Path folder; // in /tmp, because a socket path must be short
   private @Nullable Process master;
   private @Nullable Root root;
   private List<String> hostKeyOptions = List.of();
@@ -59,7 +60,7 @@ public final class SshHost implements Host {
     this.sudoPassword = sudoPassword;
   }
 
-  /// The name or address that a destination has in the user's configuration.
+  /// Returns the host name or address of a destination, according to the user's ssh configuration.
   public static String hostName(String destination, List<String> options) throws IOException {
     return configuration(destination, options).getOrDefault("hostname", destination);
   }
@@ -78,8 +79,8 @@ public final class SshHost implements Host {
         .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, _) -> first));
   }
 
-  /// Adds the group's pinned keys to those that the user knows. It is never less strict than the
-  /// user's configuration.
+  /// Returns ssh options that add the group's pinned host keys to the user's known hosts. Host key
+  /// checking is never less strict than in the user's configuration.
   private synchronized List<String> hostKeyOptions() throws IOException {
     if (hostKeyOptions.isEmpty()) {
       Map<String, String> userConfig = configuration(destination, options);
@@ -97,7 +98,8 @@ public final class SshHost implements Host {
     return hostKeyOptions;
   }
 
-  /// Of two values for an option, ssh takes the first. So the user's options come first.
+  /// Builds an ssh command. The user's options come first, because ssh uses the first value that is
+  /// given for an option.
   private ProcessBuilder ssh(List<String> more, String... command) throws IOException {
     List<String> all = new ArrayList<>(List.of("ssh"));
     all.addAll(options);
@@ -120,15 +122,15 @@ public final class SshHost implements Host {
     all.addAll(List.of("--", destination));
     all.addAll(List.of(command));
     var program = new ProcessBuilder(all);
-    program.environment().put("LC_ALL", "C"); // for messages that #explain knows
+    program.environment().put("LC_ALL", "C"); // #explain expects English messages
     return program;
   }
 
-  /// @return the socket of the connection
+  /// @return the path of the connection's control socket
   private synchronized String connect() throws IOException {
     if (folder == null) {
       folder = Files.createTempDirectory(Path.of("/tmp"), "relais-ssh");
-      // Ctrl-C is the usual end of a tunnel.
+      // Clean up on exit, because users usually close a tunnel with Ctrl-C.
       for (String file : List.of("", "socket", "errors")) {
         folder.resolve(file).toFile().deleteOnExit();
       }
@@ -238,7 +240,7 @@ public final class SshHost implements Host {
                 + " needs a password. Set RELAIS_SUDO_PASSWORD, or let the manager ask for it in a terminal");
       }
       var way = new Root("env LC_ALL=C sudo -k -S -p '' ", password + "\n");
-      // With no more input, so that a wrong password counts as one attempt.
+      // Send only the password, so that a wrong password counts as a single failed attempt.
       Programs.Result tried =
           Programs.run(
               ssh(List.of("-T", "-S", connect()), way.command + "sh -c true"),

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /// A node that listens on its cluster port, although other hosts cannot connect to that port.
 public record BlockedPort(Installation target, List<Installation> sources) {
-  /// Tries the connections between all hosts.
+  /// Tests the connections between all hosts, and returns the blocked ports.
   public static List<BlockedPort> findAmong(List<Installation> all, Steps steps)
       throws IOException {
     List<BlockedPort> found = new ArrayList<>();
@@ -32,7 +32,8 @@ public record BlockedPort(Installation target, List<Installation> sources) {
     return found;
   }
 
-  /// A node joins only if it can talk to all others. Members may manage without a connection.
+  /// Whether a node that has not joined yet is affected. A node can join only if it can reach all
+  /// other nodes, whereas existing members may be able to work without one connection.
   public boolean affectsNewNode() {
     return !target.seen().joined() || sources.stream().anyMatch(source -> !source.seen().joined());
   }

@@ -28,7 +28,7 @@ public final class CloudMachines {
     return files.folder().resolve("ssh-key");
   }
 
-  /// The last output of the Terraform module: the machines by instance name.
+  /// Returns the last output of the Terraform module: the machines, by instance name.
   public static JsonNode read(GroupFiles files) throws IOException {
     try {
       return Json.MAPPER.readTree(Files.exists(file(files)) ? Files.readString(file(files)) : "{}");
@@ -40,7 +40,8 @@ public final class CloudMachines {
     }
   }
 
-  /// The host key is pinned for the machine, not for its address, because clouds reuse addresses.
+  /// Returns the host of an instance. The host key is pinned by machine ID rather than by address,
+  /// because clouds reuse addresses.
   public static Host host(
       GroupFiles files,
       Group group,

@@ -29,13 +29,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/// An instance on its host. It calls the functions of `instance.sh` there, and the API of the node.
+/// An instance on its host. Calls the functions of `instance.sh` on the host, and the node's API.
 ///
 /// Owner: any thread.
 public final class Installation implements AutoCloseable {
   static final Duration LONG = Duration.ofMinutes(20);
 
-  /// The results of [#health] that the node itself does not name.
+  /// Special results of [#health]: `READY` if the node is ready, and `SILENT` if it does not
+  /// respond.
   public static final String READY = "up";
 
   public static final String SILENT = "";
@@ -45,7 +46,7 @@ public final class Installation implements AutoCloseable {
   public final String base;
   public final String data;
 
-  /// Other brokers have no API that the manager knows.
+  /// Whether the instance runs Relais. The manager does not support the APIs of other brokers.
   public final boolean isRelais;
 
   private final String library;
@@ -54,7 +55,8 @@ public final class Installation implements AutoCloseable {
   private final Consumer<String> log;
   private volatile Survey seen = Survey.UNCLAIMED;
 
-  /// The CA that the node's API was last reached with; null: it was reached without TLS.
+  /// The CA certificate that was used for the last request to the node's API, or null if that
+  /// request did not use TLS.
   private volatile @Nullable String apiAuthority;
 
   private @Nullable ApiClient api;
@@ -119,33 +121,33 @@ public final class Installation implements AutoCloseable {
     return instance.name();
   }
 
-  /// Looks at the host.
+  /// Inspects the host and returns its current state.
   public Survey survey() throws IOException {
     seen = Survey.parse(ask("survey"));
     return seen;
   }
 
-  /// The last result of [#survey].
+  /// Returns the last result of [#survey].
   public Survey seen() {
     return seen;
   }
 
-  /// Calls a function that changes nothing.
+  /// Calls a read-only shell function on the host, and returns its output.
   public String ask(String... call) throws IOException {
     return run(List.of(call), null, Programs.SHORT_TIMEOUT, _ -> {});
   }
 
-  /// Calls a function, and logs its output.
+  /// Calls a shell function on the host, and logs its output.
   public void call(String... call) throws IOException {
     run(List.of(call), null, Programs.SHORT_TIMEOUT, log);
   }
 
-  /// The same for one that downloads or copies.
+  /// Like [#call], but with a longer timeout, for functions that download or copy files.
   public String callLong(@Nullable Path input, String... call) throws IOException {
     return run(List.of(call), input, LONG, log);
   }
 
-  /// The same for one that reads all data of the node.
+  /// Like [#call], but with a very long timeout, for functions that read all of the node's data.
   public String callOnData(@Nullable Path input, String... call) throws IOException {
     return run(List.of(call), input, Duration.ofDays(1), log);
   }
@@ -155,7 +157,7 @@ public final class Installation implements AutoCloseable {
     return new Script(library + Programs.quoted(call), input, limit).runOn(host, true, lines);
   }
 
-  /// Returns when the node has been seen to be down.
+  /// Stops the node, and verifies that it is no longer running.
   public void stop() throws IOException {
     call("stop");
     if (survey().isRunning()) {
@@ -168,7 +170,7 @@ public final class Installation implements AutoCloseable {
     return !tryClusterPort(other).equals("no");
   }
 
-  /// @return `yes` or `no`; empty if this host cannot try
+  /// @return `yes` or `no`, or an empty string if this host cannot test the connection
   public String tryClusterPort(Installation other) throws IOException {
     return ask("reaches", other.instance.peerHost(), "" + other.instance.ports().cluster());
   }
@@ -180,7 +182,7 @@ public final class Installation implements AutoCloseable {
     run(call, null, Programs.SHORT_TIMEOUT, log);
   }
 
-  /// A failure that quotes the end of the node's log.
+  /// Returns an exception whose message quotes the end of the node's log.
   public IOException failure(String problem) throws IOException {
     String end = ask("last_words").indent(2).stripTrailing();
     return new IOException(
@@ -201,7 +203,7 @@ public final class Installation implements AutoCloseable {
     return URI.create((caPem == null ? "http" : "https") + "://127.0.0.1:" + localPort);
   }
 
-  /// [#READY], [#SILENT], or a state like `draining`.
+  /// Returns [#READY], [#SILENT], or a state such as `draining`.
   ///
   /// @throws IOException if the host cannot be reached
   public String health() throws IOException {
@@ -225,9 +227,9 @@ public final class Installation implements AutoCloseable {
     }
   }
 
-  /// During a rollout or a rollback, the group's file does not tell whether a node uses TLS. Plain
-  /// HTTP comes first, because a TLS port rejects it at once, while a plain port would keep waiting
-  /// for the end of a TLS handshake.
+  /// Tries HTTP and then HTTPS, because during a rollout or a rollback the group's file does not
+  /// show whether a node uses TLS. Plain HTTP comes first, because a TLS port rejects it
+  /// immediately, while a plain port would keep waiting for the end of a TLS handshake.
   private JsonNode requestHealth(int localPort) throws IOException {
     try {
       JsonNode response = Probes.health(dashboard(localPort, null), null);
@@ -244,8 +246,8 @@ public final class Installation implements AutoCloseable {
     }
   }
 
-  /// Secrets must go only to Relais. The answer counts for a moment, because asking takes a command
-  /// on the host.
+  /// Whether the dashboard port belongs to this instance. Secrets must not be sent to any other
+  /// program. A positive result is cached briefly, because the check runs a command on the host.
   private synchronized boolean ownsPort() throws IOException {
     if (surroundings.nanos() - trustedUntilNanos < 0) {
       return true;
@@ -259,12 +261,13 @@ public final class Installation implements AutoCloseable {
     return owns;
   }
 
-  /// Whether the node works with the others, even if it takes no clients.
+  /// Whether the node is ready or draining. A draining node still works with the other nodes, but
+  /// accepts no clients.
   public boolean isUp() throws IOException {
     return Set.of(READY, "draining").contains(health());
   }
 
-  /// With the manager's key.
+  /// Returns an API client that uses the manager's API key.
   public synchronized ApiClient api() throws IOException {
     if (!ownsPort()) {
       throw failure("has stopped responding");
@@ -278,14 +281,15 @@ public final class Installation implements AutoCloseable {
     return api.withToken(Objects.requireNonNullElse(secrets.apiKey(), "none"));
   }
 
-  /// Without credentials. Call [#health] first, which finds out whether the node uses TLS.
+  /// Creates an API client without credentials. Call [#health] first, which detects whether the
+  /// node uses TLS.
   public ApiClient newApiClient() throws IOException {
     String caPem = apiAuthority;
     return new ApiClient(dashboard(), caPem == null ? null : Probes.trust(caPem));
   }
 
-  /// The nodes as this one sees them, by name. As JSON, because a newer version may have more
-  /// fields.
+  /// Returns the cluster's nodes by name, as this node sees them. The values are raw JSON, because
+  /// a newer version may have more fields.
   public Map<String, JsonNode> nodes() throws IOException {
     Map<String, JsonNode> all = new TreeMap<>();
     api()

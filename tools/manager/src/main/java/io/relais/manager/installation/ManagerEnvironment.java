@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// How the manager gets at other machines, at Terraform, and at the time.
+/// The manager's access to other machines, to Terraform and to the clock.
 ///
 /// Owner: any thread.
 public interface ManagerEnvironment {
-  /// Connects only when the host is first used.
+  /// Returns an SSH host, which connects only when it is first used.
   Host ssh(
       String destination,
       List<String> options,
@@ -46,7 +46,7 @@ public interface ManagerEnvironment {
 
   void pause(Duration time) throws InterruptedException;
 
-  /// Those of this process.
+  /// The real environment of this process.
   final class Real implements ManagerEnvironment {
     @Override
     public Host ssh(

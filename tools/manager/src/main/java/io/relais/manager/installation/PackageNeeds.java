@@ -14,17 +14,19 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/// What a package needs of a machine.
+/// The requirements that a package places on a machine.
 ///
-/// @param processor null: the package has no Java of its own
-/// @param glibcMinor 0 for an image, which has its own
+/// @param processor the processor architecture, or null if the package has no Java runtime
+/// @param glibcMinor the minimum minor version of glibc, or 0 for an image, which contains its own
+///   glibc
 public record PackageNeeds(@Nullable String processor, int glibcMinor) {
   private static final Pattern GLIBC = Pattern.compile("GLIBC_2\\.(\\d{1,3})");
   private static final int ELF_MACHINE_OFFSET = 18;
 
-  /// Reads all of it, which also finds a download that was cut off.
+  /// Reads the requirements from a package. Reads the whole file, which also detects a truncated
+  /// download.
   ///
-  /// @param work an empty folder
+  /// @param work an empty folder to unpack into
   public static PackageNeeds of(Path file, Path work) throws IOException {
     boolean isArchive = PackageCache.isArchive(file);
     Programs.run(

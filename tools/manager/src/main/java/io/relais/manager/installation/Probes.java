@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
-/// Tests that a group does its job.
+/// Probes that check whether a group works.
 public final class Probes {
-  /// Filters like `#` do not match it.
+  /// The topic for test messages. Wildcard filters such as `#` do not match it.
   private static final String TOPIC = "$manager/test";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -47,7 +47,7 @@ public final class Probes {
   private static final int TRAVEL_MILLIS = 100;
   private static final int CONNACK = 0x20;
 
-  /// MQTT 3.1.1, with a clean session and no client ID.
+  /// A CONNECT packet in hex, for MQTT 3.1.1 with a clean session and no client ID.
   private static final String CONNECT = "100c00044d5154540402003c0000";
 
   private Probes() {}
@@ -75,7 +75,7 @@ public final class Probes {
                           problem)));
     }
     try {
-      // Again and again, because nothing tells when the listeners are there.
+      // Publish repeatedly, because there is no signal when the listeners have subscribed.
       boolean arrived =
           steps.await(
               TIMEOUT,
@@ -123,7 +123,7 @@ public final class Probes {
     }
   }
 
-  /// Whether a broker answers on this port of loopback.
+  /// Whether an MQTT broker responds on this loopback port.
   static boolean speaksMqtt(ManagerEnvironment environment, int port) {
     try {
       var _ = environment.connect("127.0.0.1", port, null);
@@ -133,10 +133,10 @@ public final class Probes {
     }
   }
 
-  /// Connects as a device without a password would. A refusal is an answer too.
+  /// Connects like a device without a password. A refusal counts as a valid response.
   ///
-  /// @param caPem the certificate to trust, as PEM; null: no TLS
-  /// @return whether it was accepted
+  /// @param caPem the CA certificate to trust, as PEM, or null to connect without TLS
+  /// @return whether the connection was accepted
   static boolean connect(String address, int port, @Nullable String caPem) throws IOException {
     try (var socket = caPem == null ? new Socket() : trusting(caPem)) {
       socket.connect(new InetSocketAddress(address, port), ANSWER_MILLIS);
@@ -162,7 +162,7 @@ public final class Probes {
             dashboard.resolve("/health/ready").toURL().openConnection(Proxy.NO_PROXY);
     if (caPem != null && request instanceof HttpsURLConnection secure) {
       secure.setSSLSocketFactory(trust(caPem).getSocketFactory());
-      secure.setRequestProperty("Connection", "close"); // no other request has this factory
+      secure.setRequestProperty("Connection", "close"); // no other request shares this factory
     }
     request.setConnectTimeout(HEALTH_MILLIS);
     request.setReadTimeout(HEALTH_MILLIS);

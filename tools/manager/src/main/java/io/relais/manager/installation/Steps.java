@@ -23,8 +23,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 
-/// Runs steps, shows them, and logs them. In a dry run it only shows them, so the plan and the work
-/// are the same code.
+/// Runs, displays and logs steps. A dry run only displays them, so the plan and the real work come
+/// from the same code.
 ///
 /// Owner: any thread.
 public final class Steps {
@@ -56,7 +56,8 @@ public final class Steps {
     this.isDry = isDry;
   }
 
-  /// Every action has a time limit: that of its script, its API call, or [#await].
+  /// Runs one step. It needs no timeout, because every action is limited by the timeout of its
+  /// script, its API call, or [#await].
   public void step(String title, Action action) throws IOException {
     dialog.begins(title);
     if (isDry) {
@@ -76,7 +77,7 @@ public final class Steps {
     }
   }
 
-  /// A step that changes nothing, and so runs in a dry run too.
+  /// Runs a step that changes nothing. Such a step also runs in a dry run.
   public void runReadOnly(String title, Action action) throws IOException {
     step(title, action);
     if (isDry) {
@@ -88,9 +89,9 @@ public final class Steps {
     step(node.name() + ": " + title, action);
   }
 
-  /// Works on all instances at once, and reports all failures together.
+  /// Runs `work` on all instances in parallel, and reports all failures together.
   public void each(List<Installation> all, Work work) throws IOException {
-    Map<String, StringJoiner> failures = new LinkedHashMap<>(); // names by message
+    Map<String, StringJoiner> failures = new LinkedHashMap<>(); // instance names, by error message
 
     try (ExecutorService threads = Executors.newFixedThreadPool(isDry ? 1 : Group.INSTANCES_MAX)) {
       List<Future<Boolean>> running =
@@ -130,7 +131,7 @@ public final class Steps {
     return String.valueOf(cause.getMessage()).replaceFirst("^" + name + ":? ", "");
   }
 
-  /// @return false if the time is up
+  /// @return false on timeout
   public boolean await(Duration limit, Condition condition) throws IOException {
     long end = surroundings.nanos() + limit.toNanos();
     while (!condition.holds()) {
@@ -162,7 +163,7 @@ public final class Steps {
           Home.touch(log),
           Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line + "\n",
           StandardOpenOption.APPEND);
-    } catch (IOException e) { // no reason to leave an upgrade half done
+    } catch (IOException e) { // a logging failure must not abort an upgrade
       canLog = false;
       dialog.tell("warning: cannot write the log: " + e);
     }

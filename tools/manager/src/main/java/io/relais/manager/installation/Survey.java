@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/// What the manager has seen on a host. Texts are empty if there is no such thing.
+/// The state that the manager has observed on a host. A string is empty if the item does not exist.
 ///
 /// @param claimed whether the host belongs to this instance
 /// @param process `running`, `stopped` or `failed`
-/// @param current the ID of the release that runs, or ran last
-/// @param good the last one that has passed the tests
-/// @param packageId of the current release
-/// @param clustered whether its configuration or its data is that of a cluster
-/// @param joined whether its data is
-/// @param stamps of the releases whose files are whole
+/// @param current the ID of the release that is running, or that ran last
+/// @param good the ID of the last release that passed the tests
+/// @param packageId the package ID of the current release
+/// @param clustered whether the instance has a cluster's configuration or data
+/// @param joined whether the instance has a cluster's data
+/// @param stamps the stamps of the releases whose files are complete
 public record Survey(
     boolean claimed,
     String process,
@@ -30,7 +30,8 @@ public record Survey(
   static final Survey UNCLAIMED =
       new Survey(false, "", "", "", "", false, false, "", List.of(), List.of());
 
-  /// @param output empty if the host does not belong to this instance
+  /// @param output the output of the `survey` shell function, which is empty if the host does not
+  ///   belong to this instance
   static Survey parse(String output) throws IOException {
     if (output.isEmpty()) {
       return UNCLAIMED;

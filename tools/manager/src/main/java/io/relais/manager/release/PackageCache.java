@@ -21,9 +21,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a copy of each package that was installed, so that hosts can be repaired and added later.
-/// The ID of a package is its version and a hash of its contents.
+/// A package ID consists of the version and a hash of the contents.
 ///
-/// Owner: any thread, and any process: a file appears only when it is whole.
+/// Owner: any thread and any process, because files are added atomically.
 public final class PackageCache {
   private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
@@ -53,7 +53,9 @@ public final class PackageCache {
     return file;
   }
 
-  /// @return its ID
+  /// Adds a package to the cache.
+  ///
+  /// @return the package ID
   public String add(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
       throw new IOException(file + " is not a file");
@@ -70,7 +72,8 @@ public final class PackageCache {
     return keep(file, versionIn(file.toAbsolutePath()), hash);
   }
 
-  /// Archives are compressed, and images are not.
+  /// Whether the file is an archive rather than an image. Archives are compressed, and images are
+  /// not.
   public static boolean isArchive(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
       return in.read() == 0x1f && in.read() == 0x8b;
@@ -88,7 +91,8 @@ public final class PackageCache {
         : text;
   }
 
-  /// For a package that somebody has packed again. This reads it twice, which takes seconds.
+  /// Finds the version in a package that has been repacked. Reads the package twice, which takes
+  /// seconds.
   private static String searchVersion(Path file, boolean isImage) throws IOException {
     Programs.Result listed =
         Programs.run(TIMEOUT, "tar", isImage ? "-tf" : "-tzf", file.toString());
@@ -121,9 +125,10 @@ public final class PackageCache {
     return id;
   }
 
-  /// Adds the program that the manager itself runs from.
+  /// Adds the manager's own program as a package, and returns the package ID.
   ///
-  /// @param processor for which the source tree builds it; null: that of this machine
+  /// @param processor the architecture to build for if the manager runs from the source tree, or
+  ///   null for this machine's architecture
   public String addOwn(@Nullable String processor) throws IOException {
     String source = System.getProperty("relais.source");
     String installed = System.getProperty("relais.home");
@@ -146,7 +151,7 @@ public final class PackageCache {
   }
 
   private Path built(String source, @Nullable String processor) throws IOException {
-    // Building an image needs dpkg. Without it, the host makes one from the archive.
+    // Building an image needs dpkg. Without dpkg, the host creates the image from the archive.
     boolean isImage =
         group.software() == Group.Software.DOCKER
             && Programs.run(TIMEOUT, "sh", "-c", "dpkg-query --show libc6").code() == 0;
@@ -166,7 +171,7 @@ public final class PackageCache {
     }
   }
 
-  /// On this machine, a script that starts this program is package enough.
+  /// Adds a package for local instances, which only needs a script that starts this program.
   private String addLauncher(Path work, @Nullable String installed) throws IOException {
     List<Path> classes =
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))

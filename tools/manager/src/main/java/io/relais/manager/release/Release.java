@@ -21,11 +21,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// What an instance should run: a package, and the files that configure it.
+/// What an instance should run: a package and its configuration files.
 ///
-/// @param id changes if the node must restart. The list of members is no reason for that
-/// @param stamp changes with any file
-/// @param ports those that must be free
+/// @param id changes whenever the node must restart. A change to the member list does not require a
+///   restart
+/// @param stamp changes whenever any file changes
+/// @param ports the ports that must be free
 public record Release(
     String id, String packageId, String stamp, Map<String, String> files, List<Integer> ports) {
   /// @param base the folder on the host that contains the releases
@@ -43,7 +44,8 @@ public record Release(
     yaml.putObject("node").put("id", instance.name());
     boolean opensDashboard = group.dashboard() == Group.Dashboard.HTTPS;
     JsonNode adminSettings = yaml.path("admin");
-    // The survey reads the port from the first line of this section.
+    // The host survey reads the port from the first line of this section, so `bind` must come
+    // first.
     ObjectNode admin =
         yaml.putObject("admin")
             .put("bind", (opensDashboard ? "0.0.0.0:" : "127.0.0.1:") + ports.dashboard());
@@ -79,8 +81,8 @@ public record Release(
       }
     }
     if (clustered) {
-      // On all addresses, unless the user has named one: the public address of a machine is often
-      // not its own.
+      // Bind to all addresses unless the user has specified one, because a machine's public address
+      // is often not assigned to any of its interfaces.
       boolean isNamed = instance.host() == null || instance.clusterAddress() != null;
       ObjectNode cluster =
           yaml.putObject("cluster")
@@ -152,7 +154,7 @@ public record Release(
     if (broker.hasDashboard()) {
       published.add("127.0.0.1:" + ports.dashboard() + ":18083");
       used.add(ports.dashboard());
-      // With the well-known default, other users of the host could run code in EMQX.
+      // With the well-known default cookie, other users of the host could run code in EMQX.
       settings.putIfAbsent("EMQX_NODE__COOKIE", settings.stringNode(secrets.firstPassword()));
     } else {
       files.put("users.txt", "admin:" + secrets.firstPassword() + "\n");
@@ -176,6 +178,6 @@ public record Release(
 
   @Override
   public String toString() {
-    return "Release[" + id + "]"; // no secrets
+    return "Release[" + id + "]"; // omits the files, which contain secrets
   }
 }

@@ -41,12 +41,13 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// A certificate authority with the elliptic curve P-256, or with RSA of 2048 bits. Its
-/// certificates begin an hour ago, for clocks that are slow, and end with its own.
+/// A certificate authority that uses P-256 elliptic curve keys or 2048-bit RSA keys. Issued
+/// certificates are backdated by an hour to allow for slow clocks, and expire with the CA
+/// certificate.
 ///
-/// Owner: the thread that made it.
+/// Owner: the thread that created it.
 public final class CertificateAuthority {
-  /// A cluster stops when its authority ends, so that must outlast its machines.
+  /// A cluster stops working when its CA expires, so the CA must outlast the cluster's machines.
   public static final Duration CLUSTER_LIFETIME = Duration.ofDays(30 * 365);
 
   private final KeyPair keys;
@@ -64,7 +65,8 @@ public final class CertificateAuthority {
     return create(commonName, lifetime, "EC");
   }
 
-  /// @param algorithm of its keys and of those that it issues: `EC` or `RSA`
+  /// @param algorithm the key algorithm of the CA and of the certificates that it issues: `EC` or
+  ///   `RSA`
   public static CertificateAuthority create(
       String commonName, Duration lifetime, String algorithm) {
     return checked(
@@ -84,7 +86,7 @@ public final class CertificateAuthority {
         });
   }
 
-  /// Continues an authority that was kept.
+  /// Restores a CA from its stored certificate and key.
   public static CertificateAuthority of(Issued stored) throws GeneralSecurityException {
     var certificate =
         (X509Certificate)
@@ -105,7 +107,7 @@ public final class CertificateAuthority {
     return ca;
   }
 
-  /// Its own certificate and key, to keep it.
+  /// Returns the CA's own certificate and private key, for storage.
   public Issued kept() {
     return new Issued(certificatePem(), pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
   }
@@ -114,7 +116,7 @@ public final class CertificateAuthority {
     return checked(() -> pem("CERTIFICATE", certificate.getEncoded()));
   }
 
-  /// A certificate for a server that is reached by these names and addresses; the first is its
+  /// Issues a server certificate for these host names and addresses. The first one is also the
   /// common name.
   public Issued issueServer(List<String> hosts) {
     GeneralName[] names =
@@ -126,12 +128,12 @@ public final class CertificateAuthority {
     return issue(commonName, null, end(), KeyPurposeId.id_kp_clientAuth);
   }
 
-  /// A certificate for a node of a cluster, which both accepts connections and opens them.
+  /// Issues a certificate for a cluster node, which acts as both a server and a client.
   public Issued issueNode(String name) {
     return issueNode(name, end());
   }
 
-  /// @param end it ends then, or with the authority
+  /// @param end the expiry time, which is capped at the expiry of the CA
   public Issued issueNode(String name, Instant end) {
     return issue(
         name,
@@ -145,7 +147,7 @@ public final class CertificateAuthority {
     return certificate.getNotAfter().toInstant();
   }
 
-  /// Whether its key belongs to its certificate.
+  /// Whether the CA's private key matches its certificate.
   private boolean isWhole() throws GeneralSecurityException {
     Signature signature = Signature.getInstance("SHA256withECDSA");
     signature.initSign(keys.getPrivate());
@@ -243,7 +245,8 @@ public final class CertificateAuthority {
     T make() throws GeneralSecurityException, OperatorCreationException, IOException;
   }
 
-  /// P-256 and RSA are in every JDK: their absence is a broken machine, not something to handle.
+  /// Runs `making`, and turns checked exceptions into unchecked ones. Every JDK supports P-256 and
+  /// RSA, so a failure means a broken installation, which callers cannot handle.
   private static <T> T checked(Making<T> making) {
     try {
       return making.make();

@@ -21,10 +21,10 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The identity, passwords and certificates of a group, each in a file. They are made when they are
-/// first needed.
+/// The ID, passwords and certificates of a group, each stored in a file and created on first use.
 ///
-/// Owner: its lock. Only the manager that holds the group's lock may make one.
+/// Owner: guarded by this object's lock. Only the manager that holds the group's lock may create a
+/// secret.
 public final class Secrets {
   private static final String AUTHORITY = "authority";
   private static final String NEXT = "next-authority";
@@ -36,7 +36,7 @@ public final class Secrets {
     this.files = files;
   }
 
-  /// Tells this group from others with the same name.
+  /// Returns a random ID that distinguishes this group from other groups with the same name.
   public String id() throws IOException {
     return random("id", 4);
   }
@@ -45,12 +45,13 @@ public final class Secrets {
     return random(FIRST_PASSWORD, 10);
   }
 
-  /// Encrypts the key for stored secrets in the backups of the group.
+  /// Returns the passphrase that protects the encryption key for stored secrets in the group's
+  /// backups.
   public String backupPassphrase() throws IOException {
     return random(BACKUP_PASSPHRASE, 16);
   }
 
-  /// The first password, if nobody has been shown it yet.
+  /// Returns the initial password, or null if it has already been shown.
   public synchronized @Nullable String showOnce() throws IOException {
     if (read("password-shown") != null) {
       return null;
@@ -80,8 +81,8 @@ public final class Secrets {
             .kept());
   }
 
-  /// The certificates that the nodes trust: that of the authority, and of the next or the last one
-  /// while it changes.
+  /// Returns the certificates that the nodes trust: the current CA and, during a CA rotation, the
+  /// next or the previous CA.
   public synchronized String trusted() throws IOException {
     Set<String> all = new LinkedHashSet<>(List.of(authority().certificatePem()));
     for (String other : List.of(NEXT, OLD)) {
@@ -93,8 +94,7 @@ public final class Secrets {
     return String.join("", all);
   }
 
-  // The steps of a change of the authority. The files say how far it is, and each step can be
-  // repeated.
+  // The steps of a CA rotation. The files record the progress, and each step can be repeated.
 
   public synchronized boolean isChangingAuthority() throws IOException {
     return hasNextAuthority() || read(OLD + ".crt") != null;
@@ -123,7 +123,8 @@ public final class Secrets {
     delete(OLD);
   }
 
-  /// For a stopped cluster, which needs no steps. New certificates are issued when they are needed.
+  /// Deletes the CA and the node certificates. Used for a stopped cluster, which needs no gradual
+  /// rotation. New certificates are issued on demand.
   public synchronized void discardAuthority(List<String> nodes) throws IOException {
     for (String name : List.of(NEXT, OLD, AUTHORITY)) {
       delete(name);
@@ -137,7 +138,8 @@ public final class Secrets {
     return issueOnce("node-" + node, authority(), issuer -> issuer.issueNode(node));
   }
 
-  /// Devices have an authority of their own, so that the cluster can change its one without them.
+  /// Returns the CA that devices trust. It is separate from the cluster's CA, so that the cluster's
+  /// CA can be replaced without affecting devices.
   public synchronized CertificateAuthority.Issued devicesAuthority() throws IOException {
     CertificateAuthority.Issued stored = issued(FOR_DEVICES);
     if (stored == null && read(FOR_DEVICES + ".key") != null) {
@@ -149,17 +151,17 @@ public final class Secrets {
     return stored == null ? newAuthority(FOR_DEVICES) : stored;
   }
 
-  /// The certificate of the devices' CA; null if the group has never needed that CA.
+  /// Returns the certificate of the devices' CA, or null if the group has never needed that CA.
   public @Nullable String existingDevicesAuthority() throws IOException {
     return read(FOR_DEVICES + ".crt");
   }
 
-  /// What a node shows to devices.
+  /// Returns the certificate that a node presents to devices.
   public CertificateAuthority.Issued serverCertificate(String address) throws IOException {
     return issueForDevices("server-", List.of(address));
   }
 
-  /// Also valid at the near end of an SSH tunnel.
+  /// Returns the dashboard's certificate, which is also valid at the local end of an SSH tunnel.
   public CertificateAuthority.Issued dashboardCertificate(String address) throws IOException {
     return issueForDevices("dashboard-", List.of(address, "127.0.0.1", "localhost"));
   }
@@ -190,7 +192,7 @@ public final class Secrets {
     }
   }
 
-  /// A later node with this name gets a new key.
+  /// Deletes a node's certificate and key, so that a later node with this name gets a new key.
   public void forget(String node) throws IOException {
     delete("node-" + node);
   }

@@ -7,17 +7,17 @@ import tools.jackson.databind.JsonNode;
 
 /// What Terraform would do, as `terraform show -json` describes it.
 public record TerraformPlan(JsonNode json) {
-  /// The beginning of each address, which tells the user nothing.
+  /// The common prefix of all resource addresses, which means nothing to the user.
   public static final String MODULE = "module.machines.";
 
   /// What happens to a machine.
   public enum Fate {
     KEPT,
-    /// The machine is, or another resource with its name as the key.
+    /// The plan deletes the machine, or another resource whose key is the machine's name.
     DELETED,
-    /// The user has asked for a new one with `terraform taint`.
+    /// The user has requested a new machine with `terraform taint`.
     TAINTED,
-    /// Terraform does not find it.
+    /// Terraform does not find the machine.
     MISSING
   }
 
@@ -30,9 +30,9 @@ public record TerraformPlan(JsonNode json) {
     return actions.size() > 1 ? "replace" : actions.path(0).asString("");
   }
 
-  /// The values that the resources of a type will have.
+  /// Returns the planned values of the resources of a type.
   ///
-  /// @param actions a pattern for what happens to them
+  /// @param actions a regular expression that the resource's planned action must match
   public Stream<JsonNode> after(String type, String actions) {
     return resources()
         .filter(
@@ -69,7 +69,7 @@ public record TerraformPlan(JsonNode json) {
     return resource.path("action_reason").asString("").equals("replace_because_tainted");
   }
 
-  /// One line for each resource that changes.
+  /// Returns one line for each resource that changes.
   public List<String> changes() {
     return resources()
         .filter(resource -> !action(resource).matches("no-op|read"))
@@ -83,7 +83,8 @@ public record TerraformPlan(JsonNode json) {
         .toList();
   }
 
-  /// The names of what changes, or the type that decides the price.
+  /// Returns the names of the attributes that change or, for a new resource, its type, which
+  /// determines the price.
   private static String details(JsonNode resource) {
     JsonNode before = resource.at("/change/before");
     JsonNode after = resource.at("/change/after");

@@ -20,11 +20,11 @@ import tools.jackson.databind.JsonNode;
 
 /// Runs `terraform` or `tofu` in one folder.
 ///
-/// Terraform must get the chance to save its state, or it forgets machines that cost money. So it
-/// writes to a file, not to a pipe that would break with the manager, and the manager never kills
-/// it.
+/// Terraform must always be able to save its state, or it loses track of machines that cost money.
+/// So its output goes to a file rather than a pipe, which would break if the manager exits, and the
+/// manager never kills it forcibly.
 ///
-/// Owner: the thread of the command.
+/// Owner: the thread that runs the command.
 public final class TerraformProgram {
   private static final Duration TIMEOUT = Duration.ofMinutes(45);
   private static final Duration READ_AGAIN = Duration.ofMillis(200);
@@ -32,7 +32,7 @@ public final class TerraformProgram {
 
   /// Starts the program.
   public interface Launcher {
-    /// @param output a file that exists, for all that the program prints
+    /// @param output an existing file that receives all of the program's output
     Process start(Path folder, List<String> arguments, Path output) throws IOException;
   }
 
@@ -62,7 +62,7 @@ public final class TerraformProgram {
         new ProcessBuilder(
             "sh", "-c", "umask 077; trap '' HUP; exec \"$0\" \"$@\" </dev/null", program);
     builder.command().addAll(arguments);
-    // These are meant for the user's other projects.
+    // These variables are meant for the user's other projects.
     builder
         .environment()
         .keySet()
@@ -77,16 +77,16 @@ public final class TerraformProgram {
         .start();
   }
 
-  /// The file with the last output of a command.
+  /// Returns the file that contains the output of a command's last run.
   public Path output(String command) {
     return folder.resolve(command + ".txt");
   }
 
-  /// @param lines gets each line as it comes
+  /// @param lines receives each line of output as it arrives
   public String run(Consumer<String> lines, String command, String... arguments)
       throws IOException {
     Path output = output(command);
-    Files.deleteIfExists(output); // an interrupted run may still write to it
+    Files.deleteIfExists(output); // an interrupted run may still be writing to the old file
     List<String> words = new ArrayList<>(List.of(command, "-no-color"));
     words.addAll(List.of(arguments));
     Process process = launcher.start(folder, words, Home.touch(output));
@@ -95,7 +95,7 @@ public final class TerraformProgram {
       follow(process, output, lines.andThen(printed::add));
     } finally {
       if (process.isAlive()) {
-        process.toHandle().destroy(); // asks it to stop
+        process.toHandle().destroy(); // requests a graceful stop
       }
     }
     if (process.exitValue() != 0) {
@@ -128,7 +128,8 @@ public final class TerraformProgram {
     }
   }
 
-  /// Runs a command that prints one line of JSON, perhaps among warnings.
+  /// Runs a command that prints one line of JSON, possibly among warnings, and returns the parsed
+  /// JSON.
   public JsonNode json(String command, String argument) throws IOException {
     String printed = run(_ -> {}, command, "-json", argument);
     try {
@@ -140,7 +141,8 @@ public final class TerraformProgram {
     }
   }
 
-  /// Each error once, without the quotes of the module, and what to do about it.
+  /// Summarizes Terraform's errors without duplicates or source excerpts, and adds advice on how to
+  /// fix them.
   static String explain(String output) {
     List<String> lines =
         output

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What the manager checks and says before machines cost money, and what devices then get.
+/// Tests what the manager checks and reports before it creates machines that cost money, and which
+/// ports and certificates devices then get.
 @Tag("modules")
 class ScalewayTest {
   @RegisterExtension final User user = new User();
@@ -103,7 +104,7 @@ class ScalewayTest {
 
     String output = user.runs(user.upgrade("1.0"));
 
-    // The name of the folder has random digits.
+    // Replace the folder name, whose random digits could contain "1883".
     assertThat(output.replace(user.folder.toString(), "FOLDER"))
         .contains(
             """

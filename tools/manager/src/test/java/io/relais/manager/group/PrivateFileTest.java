@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PrivateFileTest {
 
-  /// Writes a file until its standard input ends.
+  /// A program that copies its standard input to a file, and keeps writing until the input ends.
   static final class SlowWriter {
     private SlowWriter() {}
 

@@ -17,9 +17,9 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Scripts in a real shell.
+/// Tests scripts in a real shell.
 class ScriptTest {
-  /// Runs a login script before each command.
+  /// A host that runs a login script before each command.
   private record LoginShell(String login, Path folder) implements Host {
     @Override
     public Programs.Result run(Script script, boolean privileged, Consumer<String> lines)

@@ -18,25 +18,26 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Says which tag or field of the history a column of a file is. The rule gives a field its type,
-/// map and unit. It renames and scales only the fields of [MessageRows].
+/// Maps the columns of a file to the tags and fields of the history. The rule determines a field's
+/// type, value map and unit. The rule's renaming and scaling apply only to the fields of
+/// [MessageRows].
 ///
 /// Owner: one import.
 final class ColumnNames {
-  private static final String ENTITY_ID = "entity_id"; // of Home Assistant
+  private static final String ENTITY_ID = "entity_id"; // Home Assistant's column name
 
   private final Findings findings;
   private final List<String> levels;
   private final Set<String> needed;
   private final Set<String> knownTags = new TreeSet<>();
-  private final Map<String, String> tags = new HashMap<>(); // by column
+  private final Map<String, String> tags = new HashMap<>(); // tag name by column
   private final Map<String, String> fixedTags = new HashMap<>();
   private final Map<String, Rule.Mapping> fields = new TreeMap<>();
-  private final Map<String, String> requestedTags = new HashMap<>(); // by column
+  private final Map<String, String> requestedTags = new HashMap<>(); // tag name by column
   private final List<String> texts;
   private final Set<String> seen = new HashSet<>();
 
-  /// @param stored what the history has of the rule; null: nothing
+  /// @param stored the rule's measurement in the history, or null if there is none
   ColumnNames(Rule rule, @Nullable Measurement stored, Import.Options options, Findings findings) {
     this.findings = findings;
     texts = options.texts();
@@ -100,24 +101,25 @@ final class ColumnNames {
     return knownTags.contains(column) || tags.containsKey(column) || fields.containsKey(column);
   }
 
-  /// Whether an option names a column as a tag.
+  /// Whether an import option declares this column to be a tag.
   boolean isRequestedTag(String column) {
     return requestedTags.containsKey(column);
   }
 
-  /// Whether an option takes a tag from a column with another name.
+  /// Whether an import option takes this tag from a column with a different name.
   boolean hasRequestedColumn(String tag) {
     return requestedTags.containsValue(tag) && !requestedTags.containsKey(tag);
   }
 
-  /// The tags that options give to all rows.
+  /// Returns the tags that the import options add to all rows.
   Map<String, String> fixedTags() {
     return fixedTags;
   }
 
-  /// Makes a field convert its values as the rule converts those of a payload.
+  /// Registers a field whose values are converted in the same way as the rule converts payload
+  /// values.
   ///
-  /// @param column its name in the file
+  /// @param column the name of the field's column in the file
   void addField(Rule.Mapping mapping, String column) {
     String name = mapping.name();
     fields.put(
@@ -129,7 +131,8 @@ final class ColumnNames {
     tags.put(column, column);
   }
 
-  /// `Power (W)` is the field `power`, if there is one.
+  /// Returns the field for a column. A column such as `Power (W)` maps to the field `power` if that
+  /// field exists.
   Rule.Mapping field(String column) {
     String bare = column.replaceFirst(" *[(\\[].*[)\\]]$", "");
     Rule.Mapping known = fields.get(column);
@@ -154,7 +157,7 @@ final class ColumnNames {
     return known == null ? field(Texts.name(column), Rule.Type.AUTO) : known;
   }
 
-  /// Removes the tags from a row.
+  /// Removes the tag cells from a row, and returns the row's tags.
   SortedMap<String, String> takeTags(FileRow row) throws Unreadable {
     if (!seen.containsAll(row.cells().keySet()) || !seen.containsAll(row.tags().keySet())) {
       meet(row);
@@ -181,7 +184,8 @@ final class ColumnNames {
     return found;
   }
 
-  /// In a topic, `sensor.hall` is `sensor/hall`.
+  /// Strips the domain from a Home Assistant entity ID if the rule's filter has the domain as a
+  /// separate level. The entity `sensor.hall` appears as `sensor/hall` in a topic.
   private String withoutDomain(String entity, Map<String, String> found) {
     String[] parts = entity.split("\\.", 2);
     if (parts.length == 2 && needed.contains("domain")) {
@@ -224,9 +228,9 @@ final class ColumnNames {
     return name.replaceAll("[-_ ]", "");
   }
 
-  /// Call this after all rows were seen.
+  /// Checks that there is a column for every required tag. Call this after all rows have been seen.
   ///
-  /// @param hint ends the message about a missing tag
+  /// @param hint appended to the error message about a missing tag
   void requireTags(boolean hasMeasurement, String hint) throws Unreadable {
     for (String tag : needed) {
       boolean isThere =

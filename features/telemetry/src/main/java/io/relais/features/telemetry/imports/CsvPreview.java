@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Looks ahead in the first lines of a CSV file, for what the header alone does not tell.
+/// Inspects the first lines of a CSV file to learn what the header alone does not reveal.
 final class CsvPreview {
   private static final int LINES_MAX = CsvRows.TITLE_LINES_MAX + 10;
 
-  /// The lines, split at each of the possible separators.
+  /// One table per candidate separator, containing the lines split at that separator.
   private final List<List<List<String>>> tables = new ArrayList<>();
 
   /// @param start the beginning of the file
@@ -31,10 +31,10 @@ final class CsvPreview {
     }
   }
 
-  /// Finds the header by the dates below it.
+  /// Locates the header by looking for dates in the rows below it.
   ///
-  /// @return the name of the column with dates; null: there is none, or a header has a column that
-  ///   is named like a time
+  /// @return the name of the column that contains dates, or null if there is none or if a header
+  ///   already has a column that is named like a time
   @Nullable String dateColumn(Predicate<String> isNamedLikeTime) {
     String column = null;
     long widest = 1;
@@ -44,7 +44,8 @@ final class CsvPreview {
       }
       for (int row = 1; row < table.size(); row++) {
         int date = TimeCells.dateIn(table.get(row));
-        // A title can have a date too, but no second one below it.
+        // A title line can contain a date too, but the next line then has no date in the same
+        // column.
         if (date < 0 || (row + 1 < table.size() && TimeCells.dateIn(table.get(row + 1)) != date)) {
           continue;
         }
@@ -58,9 +59,10 @@ final class CsvPreview {
     return column;
   }
 
-  /// The header can be followed by a row of units, which is no wider.
+  /// Returns the header above a data row. The header may be followed by a row of units, which has
+  /// no more cells than the header.
   ///
-  /// @return empty if there is none
+  /// @return an empty list if there is no header
   private static List<String> headerAbove(List<List<String>> table, int row, int date) {
     List<String> header = List.of();
     for (int above = row - 1; above >= Math.max(0, row - 2); above--) {
@@ -75,8 +77,8 @@ final class CsvPreview {
     return header;
   }
 
-  /// Whether a column has timestamps, and not only dates to which a spreadsheet has added a
-  /// midnight.
+  /// Whether a column contains real times of day, as opposed to dates to which a spreadsheet has
+  /// added midnight.
   boolean hasTimesOfDay(String column) {
     for (List<List<String>> table : tables) {
       int position = -1;

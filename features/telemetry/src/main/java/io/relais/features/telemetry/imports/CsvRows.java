@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a CSV file, as loggers, spreadsheets and databases write it.
+/// Reads the rows of a CSV file, in the variants that data loggers, spreadsheets and databases
+/// write.
 ///
 /// Owner: one pass over a file. Limits: [#TITLE_LINES_MAX].
 final class CsvRows {
@@ -39,8 +40,9 @@ final class CsvRows {
   private char separator = ',';
   private boolean hasRows;
 
-  /// @param isTime finds the header, which is the first line with such a column
-  /// @param isRaw whether a `'` before a formula belongs to the text
+  /// @param isTime tests whether a column name denotes a time. The header is the first line with
+  ///   such a column
+  /// @param isRaw whether a `'` before a formula is part of the value, and not a formula guard
   CsvRows(
       FileText text,
       Predicate<String> isTime,
@@ -96,8 +98,8 @@ final class CsvRows {
         maxColumns = given.size();
         separator = tried;
         columns = names;
-        // An export of Relais quotes the name of a column whose texts could be read as something
-        // else.
+        // A Relais export quotes a column's name if the column's strings could be mistaken for
+        // another type.
         IntStream.range(0, names.size())
             .forEach(i -> exact.set(i, line.startsWith("time,") && reader.wasQuoted(i)));
       }
@@ -133,8 +135,8 @@ final class CsvRows {
         "The file is neither Parquet, JSON or line protocol, nor CSV with a header that has a time column. Call that column time, or give its name with --time-column");
   }
 
-  /// Below the header, a row without a time or a number has units, or further words for the
-  /// columns.
+  /// Consumes a row below the header if it contains no time and no number. Such a row contains
+  /// units, or continues the column names.
   private boolean takesUnits(List<String> cells) {
     if (cells.stream().anyMatch(cell -> cell.matches("[-+]?\\d(?!/\\p{L}).*|.*\\d{4}.*"))) {
       return false;

@@ -24,8 +24,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.zip.ZipException;
 
-/// Reads an export of InfluxDB in line protocol for a database. Unlike [FilePoints], it converts
-/// and infers nothing.
+/// Reads an InfluxDB export in line protocol, for import into a database. Unlike [FilePoints], it
+/// does not convert or infer anything.
 ///
 /// Owner: one import.
 final class DatabaseFile implements PointSource {

@@ -6,7 +6,7 @@ import io.relais.telemetry.rule.Unreadable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks that an export of InfluxDB has the points of only one database and retention policy.
+/// Checks that an InfluxDB export contains points from only one database and retention policy.
 ///
 /// Owner: one pass over the file.
 final class ExportContext {

@@ -20,16 +20,16 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A column with values. What `1.250` or `1.2 kW` means depends on the other rows, so it surveys
-/// all of them before it reads one.
+/// A column that contains field values. The meaning of `1.250` or `1.2 kW` depends on the other
+/// rows, so all rows are surveyed before any value is converted.
 ///
-/// Owner: one import. Limits: compares the units of [#SERIES_MAX] series.
+/// Owner: one import. Limits: compares the units of at most [#SERIES_MAX] series.
 final class FieldColumn {
   private static final int SERIES_MAX = 1_000;
   private static final int UNITS_MAX = 50;
   private static final Pattern UNCLEAR = Pattern.compile("[1-9]\\d{0,2}[.,]\\d{3}");
 
-  /// How Grafana shortens numbers.
+  /// The suffixes with which Grafana abbreviates numbers.
   private static final Pattern MULTIPLE = Pattern.compile("[kKM]|Mil|Bil|Tri");
 
   private static final Pattern HEXADECIMAL = Pattern.compile("\\p{XDigit}{2,}");
@@ -37,13 +37,13 @@ final class FieldColumn {
 
   final Rule.Mapping field;
 
-  /// The decimal marks that its numbers prove.
+  /// The decimal separators that the column's numbers use unambiguously.
   final Set<Character> marks = new HashSet<>();
 
   private final String name;
   private final Findings findings;
   private final Map<String, Unit> units = new TreeMap<>();
-  private final Map<String, String> targets = new HashMap<>(); // by unit
+  private final Map<String, String> targets = new HashMap<>(); // target unit by source unit
   private final Map<Object, String> unitsOfSeries = new HashMap<>();
   private boolean hasWhole;
   private boolean hasGroups;
@@ -64,7 +64,7 @@ final class FieldColumn {
     this.findings = findings;
   }
 
-  /// @return null if the cell is no number, or its type is certain
+  /// @return null if the cell is not a number, or if its type is already certain
   private Quantities.@Nullable Written written(Object cell) {
     if (!(cell instanceof PlainValue(String text))
         || field.type() == Rule.Type.TEXT
@@ -127,9 +127,9 @@ final class FieldColumn {
         && UNCLEAR.matcher(digits).matches();
   }
 
-  /// Call this after the survey.
+  /// Determines the decimal separator and the unit conversions. Call this after the survey.
   ///
-  /// @param given the decimal mark that the user has named
+  /// @param given the decimal separator that the user has specified, or null
   void decide(Set<Character> ofFile, @Nullable Character given) throws Unreadable {
     marksOfFile = ofFile;
     givenMark = given;
@@ -164,7 +164,8 @@ final class FieldColumn {
         .forEach(targetUnit -> units.computeIfAbsent(targetUnit, Unit::of));
   }
 
-  /// The unit of the rule or of the header, or else the base of several.
+  /// Returns the unit to convert to: the unit from the rule or the header, or else the base unit if
+  /// the column has several compatible units.
   private String target(String written, Unit unit, String headerUnit) throws Unreadable {
     String preferred = requireNonNullElse(field.unit(), headerUnit);
     if (Unit.of(preferred).base().equals(unit.base())) {
@@ -181,7 +182,7 @@ final class FieldColumn {
         : written;
   }
 
-  /// @return a value of a point; null: none
+  /// @return the value to store in the point, or null if the cell has no value
   @Nullable Object read(Object cell) throws Unreadable {
     Object value =
         convert(
@@ -254,7 +255,7 @@ final class FieldColumn {
         : requireNonNull(units.get(unit)).convert(number, requireNonNull(units.get(target)));
   }
 
-  /// Whether the mark in a number like `1.250` is the decimal one.
+  /// Whether the separator in an ambiguous number like `1.250` is the decimal separator.
   private boolean isDecimal(String digits) throws Unreadable {
     char mark = digits.charAt(digits.length() - 4);
     if (givenMark != null) {
@@ -291,9 +292,9 @@ final class FieldColumn {
             .formatted(name, digits));
   }
 
-  /// Call this once, after all rows were read.
+  /// Describes the column. Call this once, after all rows have been read.
   ///
-  /// @return its types and units; null: it has no values
+  /// @return the column's types and units, or null if it has no values
   @Nullable String describe() {
     if (numbers + texts == 0) {
       findings.note(name + " has no values, and is left out.");

@@ -25,8 +25,8 @@ import java.util.SortedMap;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
-/// Turns a file into points. It surveys all rows first, because one alone does not tell how the
-/// file writes its times, numbers and series.
+/// Converts a file into points. It surveys all rows first, because a single row does not reveal how
+/// the file represents times, numbers and series.
 ///
 /// Owner: one import.
 final class FilePoints implements PointSource {
@@ -44,15 +44,15 @@ final class FilePoints implements PointSource {
   private final ColumnNames names;
   private final TimeColumns time;
   private final Map<String, FieldColumn> fields = new LinkedHashMap<>(); // by column
-  private final Set<String> measurements = new HashSet<>(); // up to two
+  private final Set<String> measurements = new HashSet<>(); // holds at most two names
   private Charset charset = UTF_8;
   private boolean hasDatesAlone = true;
   private boolean tagsMeasurement;
   private long rows;
-  private @Nullable MessageRows messages; // null: the rows are not messages
-  private long otherRows; // that are not messages for the rule
+  private @Nullable MessageRows messages; // null if the rows are not MQTT messages
+  private long otherRows; // rows whose topic does not match the rule's filter
 
-  /// @param stored what the history has of the rule; null: nothing
+  /// @param stored the rule's measurement in the history, or null if there is none
   FilePoints(
       Path file,
       boolean wasParquet,
@@ -109,9 +109,10 @@ final class FilePoints implements PointSource {
     return findings.summary(charset, time.describe(), time.zone().getId(), described);
   }
 
-  /// Finds out whether the rows are messages, unless an option says what `topic` is.
+  /// Determines whether the rows are MQTT messages, unless an option declares the `topic` column to
+  /// be a tag.
   ///
-  /// @return a topic of the file that does not match the filter; null: there is none
+  /// @return a topic from the file that does not match the filter, or null if there is none
   private @Nullable String surveyTopics() throws IOException, InterruptedException {
     try (var text = new FileText(file, charset)) {
       if (names.isRequestedTag(TopicSurvey.TOPIC) || !text.contains(TopicSurvey.TOPIC)) {
@@ -155,7 +156,8 @@ final class FilePoints implements PointSource {
     }
   }
 
-  /// Also joins a single value with the column of its unit, if the rule wants a unit.
+  /// Removes the tags from a row and returns them. If only a value and a unit column remain, and
+  /// the rule defines a unit for the field, it also appends the unit to the value.
   private SortedMap<String, String> takeTags(FileRow row) throws Unreadable {
     SortedMap<String, String> tags = names.takeTags(row);
     if (row.cells().size() == 2) {
@@ -205,7 +207,7 @@ final class FilePoints implements PointSource {
           "Some rows have the same time but different values, and all are stored. This is expected when"
               + " daylight saving time ends. If a column tells their series apart, use --tag.");
     }
-    // A field like `value` says nothing without its measurement.
+    // Keep the measurement as a tag if needed: a field like `value` is meaningless without it.
     tagsMeasurement =
         measurements.size() > 1
             || names.isKnown("measurement")
@@ -256,7 +258,7 @@ final class FilePoints implements PointSource {
         });
   }
 
-  /// Passes each row that is for the rule, with its time removed.
+  /// Passes each row that belongs to the rule to `taker`, with the time split off from the row.
   private void eachPoint(TimedRowTaker taker) throws IOException, InterruptedException {
     otherRows = 0;
     eachRow(

@@ -7,9 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /// A row of a file.
 ///
-/// @param cells a cell is a `PlainValue` if the file does not say its type, and null if it is empty
-/// @param tags those that the file marks as such
-/// @param measurement as InfluxDB names it; null: the file has none
+/// @param cells the cells by column. A cell is a `PlainValue` if the file does not specify its
+///   type, and null if it is empty
+/// @param tags the values that the file marks as tags
+/// @param measurement the InfluxDB measurement name, or null if the file has none
 /// @param hasAllTags whether the file marks every tag
 record FileRow(
     Map<String, @Nullable Object> cells,
@@ -20,7 +21,7 @@ record FileRow(
     void take(FileRow row) throws IOException, InterruptedException, Unreadable;
   }
 
-  /// Version 3 of InfluxDB has the measurement in a column.
+  /// Creates a row from its cells. InfluxDB 3 exports the measurement name as a column.
   static FileRow of(Map<String, @Nullable Object> cells) {
     Object measurement = cells.remove("iox::measurement");
     return new FileRow(cells, Map.of(), measurement == null ? null : measurement.toString(), false);

@@ -16,7 +16,8 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The text of a file, which can be compressed with gzip. It is UTF-8, UTF-16 or Windows-1252.
+/// Reads the text of a file, which may be compressed with gzip. The encoding is UTF-8, UTF-16 or
+/// Windows-1252.
 ///
 /// Owner: one pass over the file. Limits: [#ROW_CHARS_MAX] and [#CHARS_MAX].
 final class FileText extends Reader {
@@ -24,7 +25,8 @@ final class FileText extends Reader {
   private static final long CHARS_MAX = 4L << 30;
   private static final Charset WINDOWS = Charset.forName("windows-1252");
 
-  /// What other code pages, and UTF-8, look like if they are read as Windows-1252.
+  /// Matches the garbled text that results when UTF-8 or another code page is decoded as
+  /// Windows-1252.
   private static final Pattern GARBLED =
       Pattern.compile("[^\\p{ASCII}]{4}|[ÂÃ][\\xA0-\\xBF]|\\x{FFFD}");
 
@@ -66,12 +68,13 @@ final class FileText extends Reader {
     }
   }
 
-  /// Its beginning, before anything is read.
+  /// Returns the beginning of the text. Call this before anything is read.
   String start() {
     return new String(buffer, at, end - at);
   }
 
-  /// Whether the rest of the text contains a word whose first letter does not recur in it.
+  /// Whether the remaining text contains the word. The word's first letter must not occur again in
+  /// the word.
   boolean contains(String word) throws IOException {
     int matched = 0;
     for (int next = read(); next >= 0 && matched < word.length(); next = read()) {
@@ -80,10 +83,11 @@ final class FileText extends Reader {
     return matched == word.length();
   }
 
-  /// Up to a line break outside of quotes.
+  /// Reads up to the next line break that is not inside quotes.
   ///
-  /// @param beforeQuote what a quote can follow: the separator of CSV, or `=` in line protocol
-  /// @return null at the end
+  /// @param beforeQuote the character that can precede an opening quote: the separator in CSV, or
+  ///   `=` in line protocol
+  /// @return null at the end of the text
   @Nullable String nextRow(char beforeQuote) throws IOException, Unreadable {
     var text = new StringBuilder();
     line = reached + 1;
@@ -125,7 +129,8 @@ final class FileText extends Reader {
     return row;
   }
 
-  /// Where the last row began; 0: it is not read by rows.
+  /// Returns the number of the line on which the last row began, or 0 if the text is not read row
+  /// by row.
   long line() {
     return line;
   }

@@ -25,10 +25,10 @@ final class Findings {
   private static final int SERIES_MAX = 100_000;
   private static final int ROWS_SHOWN = 5;
 
-  /// From the row below the header, by column.
+  /// The units from the row below the header, by column.
   final Map<String, String> units = new HashMap<>();
 
-  /// A line above the header that names the zone.
+  /// The line above the header that names the time zone, or empty if there is none.
   String titleZone = "";
 
   String format = "CSV";

@@ -10,24 +10,26 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Restores the paths that Telegraf has flattened: it stores `ENERGY.Power.0` as `ENERGY_Power_0`.
-/// Keys can contain underscores too, so this prefers paths that are known, and guesses the others.
-/// Immutable.
+/// Restores the paths that Telegraf has flattened: Telegraf stores `ENERGY.Power.0` as
+/// `ENERGY_Power_0`. Keys can contain underscores too, so this class prefers known paths, and
+/// guesses the rest. Immutable.
 final class FlattenedNames {
-  /// Tasmota puts all readings into objects, and has no underscores in their names.
+  /// Matches Tasmota topics. Tasmota nests all readings in objects whose names contain no
+  /// underscores.
   private static final Pattern TASMOTA_TOPIC = Pattern.compile("(.*/)?(SENSOR|STATE|STATUS\\d*)");
 
   private static final Pattern OBJECT_KEY = Pattern.compile("[A-Z][A-Z\\d-]+");
   private static final Pattern CAPITALIZED = Pattern.compile("[A-Z][a-z].*");
 
-  /// By their flattened names.
+  /// The known paths, by flattened name.
   private final Map<String, String> paths = new HashMap<>();
 
   private final Map<String, String> objects = new HashMap<>();
 
-  /// @param known paths of values or objects in payloads
+  /// @param known the known paths of values or objects in payloads
   FlattenedNames(Collection<String> known) {
-    // An earlier import may have stored the flattened name beside the real one.
+    // Prefer deeper paths, because an earlier import may have stored the flattened name alongside
+    // the real path.
     List<String> deepestFirst =
         known.stream()
             .sorted(Comparator.comparingLong(path -> -path.chars().filter(c -> c == '.').count()))
@@ -49,9 +51,9 @@ final class FlattenedNames {
     return paths.get(name);
   }
 
-  /// The most likely path of a name that is not known.
+  /// Returns the most likely path for an unknown name.
   ///
-  /// @param siblings the other names in the file, in which an array shows by its position 0
+  /// @param siblings the other names in the file. An array is recognized by a sibling with index 0
   String guess(String name, String topic, Set<String> siblings) {
     List<String> words = List.of(name.split("_", -1));
     if (words.contains("")) {

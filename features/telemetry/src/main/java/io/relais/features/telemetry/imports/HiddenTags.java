@@ -17,10 +17,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the columns that tell series apart, in a file that does not mark them. A series has one
-/// row for a time, so they differ where a time comes twice.
+/// Finds the columns that distinguish series in a file that does not mark its tags. A series has
+/// only one row per timestamp, so these columns differ between rows that have the same timestamp.
 ///
-/// Owner: the survey of a file. Limits: compares with the rows of its first [#CHARS_MAX].
+/// Owner: the survey of a file. Limits: compares only against the rows in the first [#CHARS_MAX]
+/// characters.
 final class HiddenTags {
   static final Pattern UNIT = Pattern.compile("(?i)unit|unit_of_measurement|einheit|unité|unidad");
 
@@ -33,12 +34,13 @@ final class HiddenTags {
 
   private final Map<List<Object>, Map<String, @Nullable Object>> firstRows = new HashMap<>();
   private final Map<Set<String>, Long> differences =
-      new HashMap<>(); // rows, by their differing columns
+      new HashMap<>(); // number of conflicting rows, by the set of columns that differ
   private final Map<String, Set<String>> values = new LinkedHashMap<>();
   private final Set<String> sources = new LinkedHashSet<>();
   private long chars;
 
-  /// @param mayBeTag whether nothing says that a column is a field
+  /// @param mayBeTag tests whether a column may be a tag, meaning that it is not known to be a
+  ///   field
   void survey(FileRow row, String time, Object series, Predicate<String> mayBeTag) {
 
     List<Object> moment = List.of(time, series);
@@ -88,7 +90,8 @@ final class HiddenTags {
     return text.length() <= 100 && (isWord || (text.matches("\\d+") && ID.matcher(name).matches()));
   }
 
-  /// Those with the name of a source or with changing units, and as few others as are needed.
+  /// Returns the columns to treat as tags: columns that are named like a data source, unit columns
+  /// with varying values, and as few other columns as needed to resolve the conflicts.
   Set<String> tags() {
     Set<String> tags = new LinkedHashSet<>(sources);
     while (!isRare(conflicts(tags))) {
@@ -117,18 +120,21 @@ final class HiddenTags {
     return tags;
   }
 
-  /// The number of a row would make a series of each.
+  /// Whether the column's values repeat. As a tag, a column such as a row number would create one
+  /// series per row.
   private boolean repeats(String name, long conflicts) {
     int distinct = values.getOrDefault(name, Set.of()).size();
     return firstRows.size() == 1 || distinct < Math.min(VALUES_MAX, firstRows.size() + conflicts);
   }
 
-  /// An hour comes twice a year, and a logger can write twice in a second.
+  /// Whether there are few enough conflicts to tolerate. An hour repeats once a year when daylight
+  /// saving time ends, and a logger can write twice in the same second.
   boolean isRare(long conflicts) {
     return 4 * conflicts <= firstRows.size();
   }
 
-  /// How many rows have the time of an earlier one, and other values, in spite of these tags.
+  /// Returns how many rows have the same time as an earlier row but different values, and are not
+  /// distinguished by these tags.
   long conflicts(Collection<String> tags) {
     return differences.entrySet().stream()
         .filter(entry -> Collections.disjoint(entry.getKey(), tags))

@@ -21,19 +21,20 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Brings the rows of a file into the history of a rule. It checks all rows first. The points then
-/// pass through the rule's stream, so that every node gets them, also one that is away.
+/// Imports the rows of a file into the history of a rule. It validates all rows first. The points
+/// then pass through the rule's stream, so that every node receives them, even a node that is
+/// offline.
 ///
-/// Owner: the thread that imports.
+/// Owner: the importing thread.
 public final class Import {
   private static final int ENTRY_BYTES = 128 << 10;
 
-  /// @param tags each the name of a column, like `site=Plant` for one with another name, or like
-  ///   `site:lyon` for all rows
-  /// @param texts columns whose values stay as they are written
-  /// @param zone null: that of the header or the rule
-  /// @param decimalMark null: the file tells
-  /// @param isRaw whether it is an export without guards against formulas
+  /// @param tags the tags. Each is a column name, or has the form `site=Plant` to take the tag from
+  ///   a column with a different name, or `site:lyon` to tag all rows
+  /// @param texts the columns whose values are kept exactly as written
+  /// @param zone the time zone, or null to use the zone from the header or the rule
+  /// @param decimalMark the decimal separator, or null to detect it from the file
+  /// @param isRaw whether the file was exported without formula guards
   public record Options(
       List<String> tags,
       List<String> texts,
@@ -49,10 +50,10 @@ public final class Import {
   public interface Destination {
     void add(Message entry) throws IOException, InterruptedException;
 
-    /// Returns when the history of this node has everything that was added.
+    /// Waits until this node's history contains everything that was added.
     void awaitHistory() throws IOException, InterruptedException;
 
-    /// How many points of the rule that history has rejected so far.
+    /// Returns how many of the rule's points this node's history has rejected so far.
     long rejectedPoints() throws IOException;
   }
 
@@ -62,7 +63,7 @@ public final class Import {
   private final Destination destination;
   private final boolean replaces;
 
-  /// @param replaces whether the values take the place of stored ones with the same series, time
+  /// @param replaces whether imported values replace stored values that have the same series, time
   ///   and field
   public Import(
       Rule rule, History history, Destination destination, boolean replaces, Clock clock) {
@@ -73,9 +74,9 @@ public final class Import {
     this.replaces = replaces;
   }
 
-  /// Returns when the history of this node has the points.
+  /// Runs the import, and returns when this node's history contains the points.
   ///
-  /// @throws QueryException if the file is wrong
+  /// @throws QueryException if the file is invalid
   public HistoryImport run(InputStream upload, Options options, boolean isDryRun)
       throws IOException, InterruptedException {
     if (rule.isDatabase() && !options.equals(Options.NONE)) {
@@ -114,7 +115,7 @@ public final class Import {
       long rejected = isDryRun ? 0 : send(points);
       return new HistoryImport(
           checked.points(),
-          // A database counts the skipped points as rejected, but they have their own number.
+          // A database counts skipped points as rejected, but the result reports them separately.
           rule.isDatabase() ? Math.max(0, rejected - losses.skipped()) : rejected,
           withNotes(read, notes),
           losses.skipped(),

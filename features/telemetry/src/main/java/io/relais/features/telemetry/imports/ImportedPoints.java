@@ -8,15 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Points from a file, as an entry of a rule's stream. No filter matches its topic, so no client
-/// can publish one. The bytes are part of the store's format.
+/// Encodes imported points as an entry of a rule's stream. No filter matches the entry's topic, so
+/// a client cannot forge such an entry. The encoding is part of the store's format.
 public final class ImportedPoints {
   private static final String TOPIC = "$import";
-  private static final String REPLACING_TOPIC = "$replace"; // from cluster format 5 on
+  private static final String REPLACING_TOPIC = "$replace"; // since cluster format 5
   private static final int NUMBER = 0;
   private static final int INTEGER = 1;
   private static final int TEXT = 2;
-  private static final int BOOLEAN = 3; // from cluster format 6 on
+  private static final int BOOLEAN = 3; // since cluster format 6
 
   private ImportedPoints() {}
 
@@ -46,7 +46,7 @@ public final class ImportedPoints {
     return message.topic().equals(TOPIC) || replacesValues(message);
   }
 
-  /// Whether the points take the place of stored values.
+  /// Whether the points replace stored values.
   public static boolean replacesValues(Message message) {
     return message.topic().equals(REPLACING_TOPIC);
   }

@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Knows the columns in which the CSV of InfluxDB has measurements, tags and the names of fields.
+/// Interprets the columns in which InfluxDB's CSV exports contain measurements, tags and field
+/// names.
 ///
 /// Owner: one pass over a file.
 final class InfluxColumns {
@@ -32,7 +33,7 @@ final class InfluxColumns {
   private final Findings findings;
   private boolean isFlux;
 
-  /// @param isKnown whether the rule has its own meaning for a column
+  /// @param isKnown tests whether the rule already defines the meaning of a column
   InfluxColumns(Predicate<String> isKnown, Findings findings) {
     this.isKnown = isKnown;
     this.findings = findings;
@@ -49,7 +50,8 @@ final class InfluxColumns {
     return true;
   }
 
-  /// Each table can have other columns.
+  /// Whether the row is the header of the next table. Each table in an export can have different
+  /// columns.
   boolean isNextHeader(List<String> cells) throws Unreadable {
     if (isFlux && cells.containsAll(List.of("error", "reference")) && cells.size() <= 3) {
       throw FileText.wrong("InfluxDB has ended this export with an error. Export again.");
@@ -91,8 +93,8 @@ final class InfluxColumns {
         false);
   }
 
-  /// Like `room=living room,site=lyon`. The HTTP API escapes as in line protocol, and the command
-  /// does not.
+  /// Parses tags like `room=living room,site=lyon`. InfluxDB's HTTP API escapes them as in line
+  /// protocol, but its command-line client does not.
   private static Map<String, String> tags(String written) throws Unreadable {
     Map<String, String> tags = new HashMap<>();
     for (String pair : written.split("(?<!\\\\),(?=[^,=]+=)", -1)) {

@@ -15,7 +15,8 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 
-/// The rows of a JSON file: objects in lines or in an array, or the `results` of InfluxDB 1.
+/// Reads the rows of a JSON file: one object per line, an array of objects, or the `results` of
+/// InfluxDB 1.
 final class JsonRows {
   private static final Pattern START =
       Pattern.compile("\\s*+\\[?\\s*+\\{\\s*+\"(results\"\\s*:\\s*\\[)?");

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a file in line protocol, as `influx_inspect export` and `influxd inspect export-lp`
-/// write it.
+/// Reads the rows of a file in line protocol, as written by `influx_inspect export` and `influxd
+/// inspect export-lp`.
 final class LineRows {
   private static final Pattern LINE = Pattern.compile("[^\\s,;=\"].* [^\\s=]+=.* \\d{10,19} *");
 

@@ -23,10 +23,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Gives rows that are MQTT messages the tags and fields that the rule gives to live messages.
-/// Telegraf has stored such a row with its topic, its own host name, and a flattened payload.
+/// Translates rows that are MQTT messages, so that they get the same tags and fields that the rule
+/// gives to live messages. Telegraf stores such a row with the topic, Telegraf's own host name, and
+/// the flattened payload.
 ///
-/// Owner: one import. Limits: remembers [#FIELDS_MAX] columns.
+/// Owner: one import. Limits: caches [#FIELDS_MAX] columns.
 final class MessageRows {
   private static final int FIELDS_MAX = 10_000;
   private static final String TELEGRAF_MEASUREMENT = "mqtt_consumer";
@@ -42,9 +43,10 @@ final class MessageRows {
   private final boolean getsLineProtocol;
   private final Map<String, FlattenedNames> paths = new HashMap<>(); // by prefix
   private final Map<List<String>, Optional<String>> fields = new HashMap<>();
-  private final Map<String, String> replacedLevels = new HashMap<>(); // by tag
+  // the first topic level that each fixed tag has replaced
+  private final Map<String, String> replacedLevels = new HashMap<>();
 
-  /// @param stored what the history has of the rule; null: nothing
+  /// @param stored the rule's measurement in the history, or null if there is none
   MessageRows(
       Rule rule,
       @Nullable Measurement stored,
@@ -90,12 +92,12 @@ final class MessageRows {
     return topic != null && filter.matches(matches.prefix + topic);
   }
 
-  /// @param row one that [#matches], without its time
+  /// @param row a row for which [#matches] is true, with its time removed
   FileRow translated(FileRow row) throws Unreadable {
     String topic = matches.prefix + requireNonNull(TopicSurvey.topicOf(row));
     NamedFilter.Match match = filter.read(topic);
     refuseMergedLevels(match.tags());
-    // Telegraf keeps the measurement, tags and names of a payload in line protocol.
+    // If the payload was line protocol, Telegraf has kept its measurement, tags and field names.
     boolean wasLine =
         getsLineProtocol
             && row.measurement() != null
@@ -161,9 +163,9 @@ final class MessageRows {
     }
   }
 
-  /// Removes the column with the name of the reading.
+  /// Removes the column that contains the name of the reading, and returns that name.
   ///
-  /// @return empty if the rule has no name field
+  /// @return an empty string if the rule has no name field
   private String takeName(Map<String, @Nullable Object> cells, Map<String, String> tags)
       throws Unreadable {
     if (layout.nameField() == null) {
@@ -179,8 +181,8 @@ final class MessageRows {
     return Trees.text(name);
   }
 
-  /// A tag that live messages lack would split their series. It stays only if it tells devices on
-  /// one topic apart.
+  /// Whether to drop a tag. A tag that live messages lack would put the imported points in a
+  /// separate series, so it is kept only if it distinguishes devices that share a topic.
   private boolean isLeftOut(String tag) {
     if (tagOf(tag) != null) {
       return false;
@@ -195,7 +197,8 @@ final class MessageRows {
     return !isNeeded;
   }
 
-  /// @return null if neither the rule nor an option makes the column a tag
+  /// @return the tag for the column, or null if neither the rule nor an option declares the column
+  ///   to be a tag
   private @Nullable String tagOf(String column) {
     for (String tag : layout.tags()) {
       if (FlattenedNames.flattened(tag).equals(column)) {
@@ -205,7 +208,8 @@ final class MessageRows {
     return names.isRequestedTag(column) ? column : null;
   }
 
-  /// A rule reads `"21.5"` in a payload as a number, but Telegraf has stored a string.
+  /// Converts a numeric string to a number. A rule reads `"21.5"` in a payload as a number, but
+  /// Telegraf stores it as a string.
   private Object asInPayload(Object value, String field) {
     Rule.Mapping mapping = names.field(field);
     return value instanceof String text
@@ -216,8 +220,8 @@ final class MessageRows {
         : value;
   }
 
-  /// @param prefix from `{field}` and the name field
-  /// @return the stored name; null: the rule does not keep the column
+  /// @param prefix the field name prefix, from the `{field}` level and the name field
+  /// @return the stored field name, or null if the rule does not keep the column
   private @Nullable String field(String prefix, String column, String topic, boolean wasLine)
       throws Unreadable {
     List<String> key = List.of(prefix, column);
@@ -241,7 +245,8 @@ final class MessageRows {
     return field.orElse(null);
   }
 
-  /// A template cannot be applied, but its field takes a column with the same name.
+  /// Returns the rule's mapping for a path. Templates cannot be applied here, so a field with a
+  /// template takes its values from the column with the same name.
   private Rule.@Nullable Mapping mapping(String prefix, String path) throws Unreadable {
     Rule.Mapping mapping = choice.mappingOf(prefix, path);
     String name = Trees.join(prefix, path);
@@ -251,9 +256,9 @@ final class MessageRows {
     return mapping == null && hasTemplate ? names.field(name) : mapping;
   }
 
-  /// The path of a column in a reading.
+  /// Returns the path of a column within a reading.
   ///
-  /// @return empty for a single value; null: it is outside of the value field
+  /// @return an empty string for a single value, or null if the column is outside the value field
   private @Nullable String path(String prefix, String column, String topic) {
     String name = column;
     if (layout.valueField() != null) {
@@ -280,7 +285,8 @@ final class MessageRows {
     return path;
   }
 
-  /// What the rule and the history tell about the payloads of the topics with one prefix.
+  /// Returns the payload paths that are known from the rule and the history, for the topics that
+  /// have this prefix.
   private FlattenedNames knownPaths(String prefix) {
     List<String> known = new ArrayList<>(storedFields);
     for (Rule.Mapping field : rule.fields()) {
@@ -307,7 +313,8 @@ final class MessageRows {
             .toList());
   }
 
-  /// Beside a column `battery`, the column `battery_low` is not a part of it.
+  /// Whether the path may be an object. If there is a `battery` column, `battery` is a plain value,
+  /// so the column `battery_low` cannot be nested in it.
   private boolean mayBeObject(String prefix, String path) {
     String inPayload = path.startsWith(prefix + ".") ? path.substring(prefix.length() + 1) : path;
     return !matches.columns.contains(FlattenedNames.flattened(inPayload));

@@ -6,15 +6,16 @@ import io.relais.telemetry.history.QueryException;
 import io.relais.telemetry.rule.Unreadable;
 import java.io.IOException;
 
-/// The points of an uploaded file. What is wrong with the file causes a [QueryException].
+/// The points of an uploaded file. Any problem with the file's content causes a [QueryException].
 interface PointSource {
   interface Taker {
     void take(Point point) throws IOException, InterruptedException, Unreadable;
   }
 
-  /// Reads the whole file, and says how. Call this once, before [#read].
+  /// Reads and validates the whole file, and reports how it was interpreted. Call this once, before
+  /// [#read].
   ///
-  /// @param check can refuse a point
+  /// @param check receives each point, and may reject it
   HistoryImport check(Taker check) throws IOException, InterruptedException;
 
   void read(Taker taker) throws IOException, InterruptedException;

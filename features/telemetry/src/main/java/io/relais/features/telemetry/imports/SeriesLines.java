@@ -11,14 +11,15 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Joins consecutive lines of one series that have the same time. `influx_inspect` writes a line
-/// for each field, and the history would need ten times as long to merge them.
+/// Merges consecutive lines of one series that have the same timestamp into one point.
+/// `influx_inspect` writes a separate line for each field, and the history would take ten times as
+/// long to merge them.
 ///
-/// Owner: one pass over the file. Limits: holds about [#BYTES_MAX].
+/// Owner: one pass over the file. Limits: buffers about [#BYTES_MAX].
 final class SeriesLines {
   private static final long BYTES_MAX = 16 << 20;
 
-  /// @param fields in the order of the file, so a name can repeat
+  /// @param fields the fields in file order, so a name can repeat
   private record Pending(long lineNumber, List<Point.Field> fields) {}
 
   private final PointSource.Taker taker;
@@ -54,13 +55,13 @@ final class SeriesLines {
     }
   }
 
-  /// Whether a series that did not fit went back in time, so that the taker may have got the fields
-  /// of a point separately.
+  /// Whether the fields of a point may have been passed on separately. This happens if a series
+  /// that did not fit in the buffer went back in time.
   boolean mayHaveSplitPoints() {
     return mayHaveSplitPoints;
   }
 
-  /// Call this after the last line.
+  /// Passes on the buffered points. Call this after the last line.
   void flush() throws IOException, InterruptedException {
     for (Map.Entry<Long, Pending> entry : byTime.entrySet()) {
       Map<String, Point.Field> byName = new LinkedHashMap<>();

@@ -10,9 +10,9 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
-/// Points as the preview of an import or a rule shows them.
+/// Converts points to the rows that the preview of an import or a rule shows.
 public final class ShownPoints {
-  /// A preview shows no further points after this many tags and fields.
+  /// A preview omits further points once it has reached this many tags and fields.
   private static final int VALUES_MAX = 200;
 
   private ShownPoints() {}

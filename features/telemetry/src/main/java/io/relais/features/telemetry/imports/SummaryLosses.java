@@ -10,10 +10,10 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Counts the points of a file that the history will not keep as they are, because it has only
-/// summaries for their time.
+/// Counts the points of a file that the history will skip or reduce to summaries, because it keeps
+/// only summaries for their time.
 ///
-/// Owner: one import. Limits: holds [#BATCH_POINTS] points.
+/// Owner: one import. Limits: buffers [#BATCH_POINTS] points.
 final class SummaryLosses {
   private static final int BATCH_POINTS = 5_000;
 
@@ -41,7 +41,7 @@ final class SummaryLosses {
     }
   }
 
-  /// Call this after the last point.
+  /// Counts the buffered points. Call this after the last point.
   void flush() throws IOException {
     BitSet covered =
         replaces

@@ -15,7 +15,7 @@ final class TimeCells {
   private static final Pattern INTERVAL =
       Pattern.compile("(\\d\\d?:\\d\\d(?::\\d\\d)?) ?[-–~] ?\\d\\d?:\\d\\d(?::\\d\\d)?");
 
-  /// Spreadsheets add a midnight to a date.
+  /// Matches a date, optionally followed by the midnight time that spreadsheets append.
   private static final Pattern DATE =
       Pattern.compile("\\d{1,4}([-./ ])\\w{1,9}\\1\\d{1,4}( 0?0:00(:00)?)?");
 
@@ -24,7 +24,7 @@ final class TimeCells {
   private static final Pattern COMPACT_DATE =
       Pattern.compile("(20\\d\\d)(0[1-9]|1[0-2])([0-3]\\d)");
 
-  /// As in Czech, Hungarian and Korean.
+  /// Matches a date with spaces after the dots, as written in Czech, Hungarian and Korean.
   private static final Pattern SPACED_DATE =
       Pattern.compile("(\\d{1,4})\\. ?(\\d\\d?)\\. ?(\\d{1,4})\\.?");
 
@@ -43,7 +43,8 @@ final class TimeCells {
     return CLOCK.matcher(cell).matches() || INTERVAL.matcher(cell).matches();
   }
 
-  /// The position of the date or timestamp of a row. A date next to a time of day comes first.
+  /// Returns the index of the row's date or timestamp. A date next to a time of day takes
+  /// precedence.
   ///
   /// @return -1 if the row has none
   static int dateIn(List<String> cells) {
@@ -63,14 +64,15 @@ final class TimeCells {
       var unused = TimeSpellings.read(cell);
       return true;
     } catch (DateTimeException e) {
-      return SLASHED_TIMESTAMP.matcher(cell).matches(); // whose order the whole file decides
+      // the order of day and month is determined from the whole file
+      return SLASHED_TIMESTAMP.matcher(cell).matches();
     }
   }
 
-  /// The position of the time of day that belongs to a date.
+  /// Returns the index of the time of day that belongs to a date.
   ///
-  /// @return -1 if there is none, or if the row has no values but times of day, like a table of
-  ///   sunrises
+  /// @return -1 if there is none, or if all values in the row are times of day, as in a table of
+  ///   sunrise times
   static int clockNextTo(int date, List<String> cells) {
     if (cells.stream().filter(cell -> !isClock(cell)).count() <= 1) {
       return -1;
@@ -81,7 +83,7 @@ final class TimeCells {
     return date > 0 && isClock(cells.get(date - 1)) ? date - 1 : -1;
   }
 
-  /// Rewrites the national spellings of a date that [TimeSpellings] does not read.
+  /// Normalizes regional date formats that [TimeSpellings] cannot parse.
   static String usualDate(String cell) {
     for (Pattern spelling : List.of(COMPACT_DATE, EAST_ASIAN_DATE)) {
       Matcher date = spelling.matcher(cell);
@@ -93,7 +95,7 @@ final class TimeCells {
     return date.matches() ? date.replaceFirst("$1.$2.$3") : cell;
   }
 
-  /// Writes a time of day with colons. An interval counts at its start.
+  /// Normalizes a time of day to the format with colons. For an interval, returns its start.
   static String usualClock(String cell) {
     Matcher interval = INTERVAL.matcher(cell);
     if (interval.matches()) {

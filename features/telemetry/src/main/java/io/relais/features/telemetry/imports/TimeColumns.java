@@ -25,10 +25,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds and reads the time of a file's rows. Loggers often write the date and the time of day into
-/// two columns.
+/// Finds and parses the time of each row of a file. Data loggers often write the date and the time
+/// of day in two separate columns.
 ///
-/// Owner: one import, which lets it [#survey] all rows first.
+/// Owner: one import, which must first pass all rows to [#survey].
 final class TimeColumns {
   private static final int SERIES_MAX = 100_000;
   private static final List<String> NAMES =
@@ -41,7 +41,7 @@ final class TimeColumns {
   private static final Pattern EITHER_ORDER = Pattern.compile("(\\d\\d?)[-/](\\d\\d?)[-/](\\d{4})");
   private static final Pattern ZONE = Pattern.compile("(?i)(UTC|GMT) ?([-+]\\d\\d?(:?\\d\\d)?)?");
 
-  /// @param clock null: the first part has all
+  /// @param clock the time of day, or null if `first` contains the complete time
   record Written(String first, @Nullable String clock) {
     String text() {
       return clock == null ? first : first + " " + clock;
@@ -52,7 +52,8 @@ final class TimeColumns {
     }
   }
 
-  /// @param direction 1: later rows have later times; -1: earlier ones
+  /// @param direction 1 if the rows are in ascending order of time, or -1 if they are in descending
+  ///   order
   private record Position(long nanos, int direction) {}
 
   private final Import.Options options;
@@ -62,7 +63,7 @@ final class TimeColumns {
   private CsvPreview preview = new CsvPreview("");
   private List<String> columns = List.of();
   private @Nullable PayloadTime times;
-  private @Nullable DateTimeFormatter dates; // if the format is only that of the date
+  private @Nullable DateTimeFormatter dates; // set if the given format covers only the date
   private boolean hasDayFirst;
   private boolean hasMonthFirst;
   private final Map<Object, Position> positions = new HashMap<>(); // by series
@@ -76,9 +77,9 @@ final class TimeColumns {
     nowNanos = TimeUnit.MILLISECONDS.toNanos(nowMillis);
   }
 
-  /// Looks ahead in a CSV file.
+  /// Inspects the beginning of a CSV file.
   ///
-  /// @return tells the header by its time column
+  /// @return a predicate that recognizes the name of the time column, and therefore the header
   Predicate<String> preview(String start) {
     preview = new CsvPreview(start);
     String dates = options.timeColumn() == null ? preview.dateColumn(this::isTime) : null;
@@ -93,7 +94,7 @@ final class TimeColumns {
             || given.regionMatches(true, 0, column + "+", 0, column.length() + 1);
   }
 
-  /// `Date/Time (UTC)` is `date time`.
+  /// Normalizes a column name. For example, `Date/Time (UTC)` becomes `date time`.
   private static String plain(String column) {
     return column
         .toLowerCase(Locale.ROOT)
@@ -191,7 +192,7 @@ final class TimeColumns {
     return cell == null ? "" : Trees.text(cell);
   }
 
-  /// Removes the time from a row.
+  /// Removes the time cells from a row, and returns their values.
   Written take(FileRow row) throws Unreadable {
     Map<String, @Nullable Object> cells = row.cells();
     if (columns.isEmpty()) {
@@ -234,13 +235,14 @@ final class TimeColumns {
     }
   }
 
-  /// Call this before each pass.
+  /// Resets the position of each series. Call this before each pass over the file.
   void rewind() {
     positions.clear();
     latest = new Position(0, 0);
   }
 
-  /// In the hour that comes twice, each series goes on in its direction.
+  /// Converts a time to epoch nanoseconds. In the hour that repeats when daylight saving time ends,
+  /// an ambiguous time is resolved so that each series continues in ascending or descending order.
   long nanos(Written written, Object series) throws Unreadable {
     // Meters count the hours of a day from 1 to 24.
     boolean endsDay = written.clock != null && written.clock.matches("24(:00){0,2}");

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Finds out whether the rows of a file are MQTT messages for a rule, as Telegraf stores them: with
-/// their topic, and with the values of their payload.
+/// Determines whether the rows of a file are MQTT messages for a rule, in the form in which
+/// Telegraf stores them: the topic and the values of the payload.
 ///
 /// Owner: one import. Limits: [#NAMES_MAX] and [#TAG_VALUES_MAX].
 final class TopicSurvey {
@@ -25,9 +25,10 @@ final class TopicSurvey {
   private static final int NAMES_MAX = 10 * Rule.FIELDS_MAX;
   private static final int TAG_VALUES_MAX = 100_000;
 
-  /// What the survey has seen of the rows that match the filter with one prefix.
+  /// The survey results for the rows whose topics match the filter once a particular prefix is
+  /// added.
   static final class Matches {
-    /// Comes before the topics of the file.
+    /// The prefix to add to the topics in the file.
     final String prefix;
 
     final Set<String> columns = new HashSet<>();
@@ -65,8 +66,8 @@ final class TopicSurvey {
   private final TreeMap<Integer, Matches> matches = new TreeMap<>(); // by index of the prefix
   private @Nullable String otherTopic;
 
-  /// @param stored what the history has of the rule; null: nothing
-  /// @param fixedTags the tags that all rows get
+  /// @param stored the rule's measurement in the history, or null if there is none
+  /// @param fixedTags the tags that are added to all rows
   TopicSurvey(Rule rule, @Nullable Measurement stored, Map<String, String> fixedTags) {
     this.rule = rule;
     filter = new NamedFilter(rule.filter());
@@ -75,8 +76,9 @@ final class TopicSurvey {
             && List.of(Column.Kind.values()).stream()
                 .flatMap(kind -> stored.columns(kind).stream())
                 .anyMatch(column -> column.name().equals(HOST));
-    // The clients of a tenant do not see its mount point, but its rules do. After such a prefix,
-    // the filter must have another fixed level, or almost any topic would match.
+    // Collect candidate prefixes, because a tenant's rules see its mount point but its clients do
+    // not. The filter must have another fixed level after the prefix, or almost any topic would
+    // match.
     List<String> levels = List.of(rule.filter().split("/", -1));
     for (int i = 0; levels.stream().skip(i + 1L).anyMatch(TopicSurvey::isFixed); i++) {
       String level = levels.get(i);
@@ -92,7 +94,7 @@ final class TopicSurvey {
     return !level.matches("[+#]|\\{.*");
   }
 
-  /// @return null if the row has none
+  /// @return null if the row has no topic
   static @Nullable String topicOf(FileRow row) {
     Object cell = row.cells().get(TOPIC);
     return row.tags().getOrDefault(TOPIC, cell == null ? null : Trees.text(cell));
@@ -113,8 +115,8 @@ final class TopicSurvey {
     otherTopic = otherTopic == null ? topic : otherTopic;
   }
 
-  /// An export of Relais, or of one of its sinks, can have the tag `topic` too. The rule has
-  /// already named and scaled its fields.
+  /// Whether the row is a point that the rule has already processed, so that its fields are already
+  /// named and scaled. An export from Relais, or from one of its sinks, can have a `topic` tag too.
   private boolean isPointOfRule(FileRow row) {
     boolean hasOtherHost =
         has(row, HOST)
@@ -130,12 +132,12 @@ final class TopicSurvey {
     return row.tags().containsKey(column) || row.cells().containsKey(column);
   }
 
-  /// Those with the shortest prefix; null: no row is a message for the rule.
+  /// Returns the matches for the shortest prefix, or null if no row is a message for the rule.
   @Nullable Matches matches() {
     return matches.isEmpty() ? null : matches.firstEntry().getValue();
   }
 
-  /// A topic that does not match the filter; null: there is none.
+  /// Returns a topic that does not match the filter, or null if there is none.
   @Nullable String otherTopic() {
     return otherTopic;
   }

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A unit as a multiple of its base, like 1,000 times `W` for `kW`.
+/// A unit, expressed as a multiple of its base unit. For example, `kW` is 1,000 times `W`.
 record Unit(String base, BigDecimal factor) {
   private static final Pattern METRIC =
       Pattern.compile(
@@ -19,7 +19,7 @@ record Unit(String base, BigDecimal factor) {
           "min", 60, "mins", 60, "h", 3_600, "hour", 3_600, "hours", 3_600, "day", 86_400, "days",
           86_400, "week", 604_800, "weeks", 604_800);
 
-  /// A unit that is not known is its own base.
+  /// Parses a unit name. An unknown unit is its own base unit.
   static Unit of(String name) {
     Matcher metric = METRIC.matcher(name.equalsIgnoreCase("kWh") ? "kWh" : name);
     if (metric.matches()) {
@@ -43,12 +43,12 @@ record Unit(String base, BigDecimal factor) {
             BigDecimal.ONE);
   }
 
-  /// Whether it is certain what this unit means.
+  /// Whether this is a recognized unit, whose meaning is certain.
   boolean isKnown() {
     return METRIC.matcher(base).matches() || base.matches("°[CF]");
   }
 
-  /// @param other of the same base
+  /// @param other the target unit, which must have the same base unit
   BigDecimal convert(BigDecimal number, Unit other) {
     return number.multiply(factor).divide(other.factor, MathContext.DECIMAL128);
   }

@@ -1,4 +1,4 @@
-/// From a CSV or Parquet file to the history.
+/// Imports files, such as CSV and Parquet files, into the history.
 @NullMarked
 package io.relais.features.telemetry.imports;
 

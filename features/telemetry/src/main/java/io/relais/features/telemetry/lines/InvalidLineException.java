@@ -1,6 +1,7 @@
 package io.relais.features.telemetry.lines;
 
-/// A line is not valid line protocol. The message is the one of InfluxDB 1.6, where that has one.
+/// Thrown if a line is not valid line protocol. The message matches the message of InfluxDB 1.6, if
+/// InfluxDB has one for the error.
 public final class InvalidLineException extends Exception {
   private static final long serialVersionUID = 1;
 

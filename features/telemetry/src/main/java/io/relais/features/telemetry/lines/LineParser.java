@@ -15,14 +15,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Parses one line into a point of a database, whose tags include [Rule#MEASUREMENT_TAG]. Beyond
-/// InfluxDB 1.6, it accepts unsigned integers up to 2^63 - 1.
+/// Parses one line into a point for a database. The point's tags include [Rule#MEASUREMENT_TAG].
+/// Unlike InfluxDB 1.6, the parser also accepts unsigned integers up to 2^63 - 1.
 ///
-/// Streams store [WrittenLines], so a line that this class has once accepted must keep its meaning.
+/// Streams store [WrittenLines], so the meaning of a line that this class has ever accepted must
+/// never change.
 ///
 /// Owner: one thread.
 public final class LineParser {
-  /// Stands for the time of a line without a timestamp.
+  /// The sentinel for the time of a line without a timestamp.
   public static final long NO_TIME = Long.MIN_VALUE;
 
   private static final int FIELDS_END_MAX = 1 << 20;
@@ -37,9 +38,10 @@ public final class LineParser {
   private static final int EXACT_DIGITS_MAX = 15;
 
   private final SeriesKeyCache keys;
-  private final List<String> previousNames = new ArrayList<>(); // of fields, by position
+  // field names of the previous line, by position
+  private final List<String> previousNames = new ArrayList<>();
   private final long unitNanos;
-  private final long timeMax; // in the unit
+  private final long timeMax; // in the timestamps' unit
   private final long defaultNanos;
   private byte[] line = new byte[0];
   private int length;
@@ -57,7 +59,7 @@ public final class LineParser {
   }
 
   /// Parses the current line of a scanner. As in InfluxDB, a field named `time` is ignored, so the
-  /// point can be left without fields.
+  /// point may end up with no fields.
   public Point parse(LineScanner scanner) throws InvalidLineException {
     line = scanner.bytes();
     length = scanner.length();
@@ -73,17 +75,18 @@ public final class LineParser {
     return new Point(hasTimestamp ? timestamp() : defaultNanos, tags, fields);
   }
 
-  /// Whether the last line has a timestamp in nanoseconds.
+  /// Whether the last parsed line has a timestamp in nanoseconds.
   boolean hasTimeInNanos() {
     return hasTimestamp && unitNanos == 1;
   }
 
-  /// The length of the last line without its timestamp.
+  /// Returns the length of the last parsed line, excluding its timestamp.
   int fieldsEnd() {
     return fieldsEnd;
   }
 
-  /// Why InfluxDB or a database would drop a point that was parsed.
+  /// Returns the reason why InfluxDB, or a Relais database, would drop a point that was parsed
+  /// successfully.
   ///
   /// @return null if the point is valid
   public static @Nullable String problem(Point point) {
@@ -157,7 +160,8 @@ public final class LineParser {
     return name;
   }
 
-  /// A backslash before any other character stays.
+  /// Removes the backslashes before the characters in `escaped`. A backslash before any other
+  /// character is kept.
   private String unescape(int start, int end, String escaped) {
     var text = new String(line, start, end - start, UTF_8);
     if (text.indexOf('\\') < 0) {
@@ -202,7 +206,8 @@ public final class LineParser {
     return new ArrayList<>(byName.values());
   }
 
-  /// Reads a field name if the previous line had it in the same place, as most lines do.
+  /// Reads a field name if the previous line had the same name at the same index, which is true for
+  /// most lines. Otherwise, returns null.
   private @Nullable String repeatedName(int index) {
     String name = index < previousNames.size() ? previousNames.get(index) : null;
     if (name == null
@@ -345,7 +350,7 @@ public final class LineParser {
 
   /// Reads up to 19 digits at the end of the line without creating a string.
   ///
-  /// @return a negative number for anything else, and after an overflow
+  /// @return a negative number for any other input, or on overflow
   private long shortTimestamp() {
     long time = length - position <= 19 ? 0 : -1;
     for (int i = position; i < length && time >= 0; i++) {

@@ -8,7 +8,7 @@ import java.util.Arrays;
 
 /// Splits line protocol into lines, and skips blank lines. A string value can contain line breaks.
 ///
-/// Owner: one thread. Limits: of a line above [#LINE_BYTES_MAX], it keeps only the beginning.
+/// Owner: one thread. Limits: a line longer than [#LINE_BYTES_MAX] is truncated.
 public final class LineScanner {
   static final int LINE_BYTES_MAX = (1 << 20) + 64; // with room for a timestamp
 
@@ -50,7 +50,8 @@ public final class LineScanner {
     return true;
   }
 
-  /// Copies a line that is complete in the buffer, and has no quotes.
+  /// Copies the line if it is completely in the buffer and contains no quotes. Otherwise, returns
+  /// false.
   private boolean copyPlainLine() {
     int end = position;
     while (end < limit && buffer[end] != '\n' && buffer[end] != '"') {
@@ -116,19 +117,20 @@ public final class LineScanner {
     return line[0] == '#';
   }
 
-  /// Where the line begins, counted from 1.
+  /// Returns the 1-based number of the input line on which the current line begins.
   public long lineNumber() {
     return lineNumber;
   }
 
-  /// The beginning of the line, for messages and comments.
+  /// Returns the beginning of the current line, for use in error messages and for reading comments.
   public String text() {
     return length <= QUOTED_CHARS_MAX
         ? new String(line, 0, length, UTF_8)
         : new String(line, 0, QUOTED_CHARS_MAX, UTF_8) + "...";
   }
 
-  /// Valid up to [#length], and until the next line is read.
+  /// Returns the buffer that contains the current line. It is valid up to [#length], and only until
+  /// the next line is read.
   byte[] bytes() {
     return line;
   }

@@ -6,11 +6,11 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers the tags of recent series keys, because writers repeat the same keys all day. Each key
-/// has one possible slot, and replaces whatever was there.
+/// Caches the tags of recent series keys, because writers send the same keys over and over. Each
+/// key maps to exactly one slot, and evicts the previous entry in that slot.
 ///
-/// Owner: any thread. The entries are immutable, so a race only causes a miss. Limits: an entry per
-/// 32 KiB of heap, for keys of up to [#KEY_BYTES_MAX].
+/// Owner: any thread. The entries are immutable, so a race only causes a cache miss. Limits: one
+/// entry per 32 KiB of heap, for keys of up to [#KEY_BYTES_MAX].
 public final class SeriesKeyCache {
   private static final int KEY_BYTES_MAX = 256;
   private static final int TAGS_MAX = 10;
@@ -32,7 +32,7 @@ public final class SeriesKeyCache {
     entries = new AtomicReferenceArray<>(Math.clamp(heapBytes >> 15, 1, ENTRIES_MAX));
   }
 
-  /// @param length of the key at the start of the line
+  /// @param length the length of the series key at the start of the line
   @Nullable SortedMap<String, String> get(byte[] line, int length) {
     Entry entry = entries.get(slot(line, length));
     return entry != null && Arrays.equals(entry.key, 0, entry.key.length, line, 0, length)

@@ -11,11 +11,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Collects the accepted lines of a write as an entry of a database's stream, from cluster format 6
-/// on. The payload is line protocol in which every line has a timestamp in nanoseconds, so a sink
-/// for messages can pass it on. No filter matches its topic, so no client can publish one.
+/// Collects the accepted lines of a write request into an entry of a database's stream, since
+/// cluster format 6. The payload is line protocol in which every line has a timestamp in
+/// nanoseconds, so a sink that sends raw messages can forward it. No filter matches the entry's
+/// topic, so a client cannot forge such an entry.
 ///
-/// Owner: the thread of the request.
+/// Owner: the request thread.
 public final class WrittenLines {
   private static final String TOPIC = "$write";
   private static final int LINES_MAX = 5_000;
@@ -24,7 +25,8 @@ public final class WrittenLines {
   private final ByteArrayOutputStream payload = new ByteArrayOutputStream();
   private int lines;
 
-  /// @param bytesMax an entry ends with the line that reaches this size
+  /// @param bytesMax the size at which an entry is full. The line that reaches this size is still
+  ///   included
   public WrittenLines(int bytesMax) {
     this.bytesMax = bytesMax;
   }

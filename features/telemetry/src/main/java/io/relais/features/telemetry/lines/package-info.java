@@ -1,4 +1,5 @@
-/// The line protocol as InfluxDB 1 reads it, for databases. Data rules have a more tolerant reader.
+/// Parses line protocol for databases, in the same way as InfluxDB 1. Data rules use a more
+/// tolerant parser.
 @NullMarked
 package io.relais.features.telemetry.lines;
 

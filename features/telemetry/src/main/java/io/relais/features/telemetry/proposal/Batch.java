@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The elements that a path finds in the samples. They are the readings if the proposal takes that
-/// path.
+/// The elements that a path selects in the samples. They become the readings if the proposal
+/// chooses that path.
 ///
 /// Owner: one proposal.
 final class Batch {
@@ -29,7 +29,7 @@ final class Batch {
 
   /// An element, and the message that contains it.
   record Found(Sample sample, Element element) {
-    /// The element without the values that it inherits.
+    /// Returns the element's values, without the values that it inherits.
     @Nullable Object own() {
       return element.levels().getLast();
     }
@@ -54,7 +54,7 @@ final class Batch {
     parts = found.stream().map(item -> Part.of(item.sample(), item.element().values())).toList();
   }
 
-  /// Each message as one part.
+  /// Returns each whole message as one part.
   static List<Part> wholeOf(List<Sample> samples) {
     return samples.stream().map(sample -> Part.of(sample, sample.payload().tree())).toList();
   }
@@ -83,7 +83,7 @@ final class Batch {
     return roles;
   }
 
-  /// The key fields with a role, outermost first.
+  /// Returns the key fields that have the given role, outermost first.
   List<String> keyFields(KeyRole role) {
     return path.steps().stream()
         .flatMap(step -> Stream.ofNullable(step.keyField()))
@@ -95,17 +95,17 @@ final class Batch {
     return found;
   }
 
-  /// The elements with the values that they inherit.
+  /// Returns the elements, including the values that they inherit.
   List<Part> parts() {
     return parts;
   }
 
-  /// The elements without the values that they inherit.
+  /// Returns the elements, without the values that they inherit.
   List<Part> ownParts() {
     return found.stream().map(item -> Part.of(item.sample(), item.own())).toList();
   }
 
-  /// The keys that the elements have themselves.
+  /// Returns the keys that are in the elements themselves, and not inherited.
   ReadingKeys ownKeys(@Nullable ZoneId local) {
     if (ownKeys == null) {
       ownKeys = ReadingKeys.ofElements(this, local);
@@ -113,14 +113,15 @@ final class Batch {
     return ownKeys;
   }
 
-  /// The values of each message outside of its elements.
+  /// Returns the values of each message that are outside its elements.
   List<Part> surroundings() {
     return samples.stream()
         .map(sample -> Part.of(sample, path.surroundings(sample.payload().tree())))
         .toList();
   }
 
-  /// The elements after the first steps of the path, without the elements within them.
+  /// Returns the intermediate elements that the first `steps` steps of the path select, without the
+  /// elements nested in them.
   List<Part> groups(int steps) {
     var inner = new ReadingPath(path.steps().subList(steps, depth()));
     return new Batch(samples, path.steps().subList(0, steps), roles)
@@ -129,19 +130,19 @@ final class Batch {
             .toList();
   }
 
-  /// Whether each message has elements.
+  /// Whether every message has at least one element.
   boolean isInEachMessage() {
     return Part.bySample(parts).size() == samples.size();
   }
 
-  /// The same batch, in which a field gets the position in the array of one step.
+  /// Returns a copy of this batch in which `field` receives the array index at the given step.
   Batch withPosition(int step, String field) {
     List<Step> steps = new ArrayList<>(path.steps());
     steps.set(step, new Step(steps.get(step).path(), field));
     return new Batch(samples, steps, roles);
   }
 
-  /// A name for a key field that hides no value.
+  /// Returns a name for a key field that does not clash with any value's name.
   String freeName(String preferred) {
     String name = preferred;
     for (int number = 2; isTaken(name); number++) {

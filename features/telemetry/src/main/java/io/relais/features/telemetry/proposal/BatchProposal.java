@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the path to the readings of messages that have several. The path can lead through arrays,
-/// and through objects whose keys are devices or times.
+/// Finds the path to the readings in messages that contain several readings. The path can lead
+/// through arrays, and through objects whose keys are devices or times.
 ///
 /// Owner: one proposal. Limits: [#STEPS_MAX] and [#CONTAINERS_MAX].
 final class BatchProposal {
@@ -54,9 +54,11 @@ final class BatchProposal {
         .orElse(null);
   }
 
-  /// The batches within some containers. Each comes after the batches within its own elements.
+  /// Returns the candidate batches within the containers. Each batch is listed after the batches
+  /// nested in its elements.
   ///
-  /// @param outer the batch whose elements the containers are; null: they are the payloads
+  /// @param outer the batch whose elements are the containers, or null if the containers are the
+  ///   payloads
   private List<Batch> candidates(@Nullable Batch outer, List<Container> roots) {
     List<Batch> candidates = new ArrayList<>();
     List<String> keyed = new ArrayList<>();
@@ -86,7 +88,8 @@ final class BatchProposal {
     return candidates;
   }
 
-  /// Inner elements are the readings if they have times, or if the outer ones measure nothing.
+  /// Returns the nested batches that may be the readings. Inner elements qualify if they have
+  /// times, or if the outer elements contain no measured values.
   private List<Batch> innerCandidates(Batch outer) {
     if (outer.depth() >= STEPS_MAX) {
       return List.of();
@@ -114,7 +117,8 @@ final class BatchProposal {
         .toList();
   }
 
-  /// The containers and the objects and arrays in their objects, outermost first.
+  /// Returns the containers and the objects and arrays nested in their objects, by path, outermost
+  /// first.
   private static Map<String, List<Container>> byPath(List<Container> roots) {
     Map<String, List<Container>> places = new LinkedHashMap<>(Map.of("", roots));
     for (Container root : roots) {
@@ -122,7 +126,7 @@ final class BatchProposal {
         Part.members(
             root.tree,
             (path, value) -> {
-              // A path cannot name a key that looks like one of its wildcards.
+              // A path cannot refer to a key that looks like one of the path wildcards.
               if (Trees.isContainer(value) && !path.matches(".*([*{}]|\\.\\.).*|\\..*|.*\\.")) {
                 places
                     .computeIfAbsent(path, unused -> new ArrayList<>())
@@ -134,8 +138,8 @@ final class BatchProposal {
     return places;
   }
 
-  /// Whether an object has an array of times, and other arrays of single values that are all as
-  /// long.
+  /// Whether an object is in columnar form: it has an array of times, and other arrays of scalars
+  /// that all have the same length.
   private static boolean hasColumns(Container container) {
     if (!(container.tree instanceof Map<?, ?> object)) {
       return false;
@@ -204,7 +208,8 @@ final class BatchProposal {
         || TimeProposal.of(batch.parts(), local, true, new Questions(Map.of())) != null;
   }
 
-  /// A list of lamps or waypoints has no measured numbers, or is only in some messages.
+  /// Whether the elements of the batch are readings. Other lists, such as lamps or waypoints, have
+  /// no measured numbers or occur only in some messages.
   private boolean hasReadings(Batch batch) {
     String subject = subject(batch);
     if (!batch.roles().isEmpty()) {
@@ -226,7 +231,8 @@ final class BatchProposal {
         Questions.Kind.READINGS, subject, measures && (keys.time() != null || isAlways), !measures);
   }
 
-  /// The path of the innermost array or object. It is empty for the payload itself.
+  /// Returns the path of the batch's innermost array or object, which is empty for the payload
+  /// itself.
   private static String subject(Batch batch) {
     List<Step> steps = batch.path().steps();
     return Trees.join(
@@ -237,7 +243,8 @@ final class BatchProposal {
     return object.isEmpty() || path.startsWith(object + ".");
   }
 
-  /// LoRaWAN servers list the gateways that have heard a message, in any order.
+  /// Whether the path is a list of gateways. LoRaWAN servers list the gateways that have received a
+  /// message, in arbitrary order.
   static boolean isOfGateways(String path) {
     return path.matches("(.*\\.)?(rx_metadata|rxInfo|gateways|hotspots)");
   }

@@ -17,14 +17,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Proposes the filter for a topic, and for the others that look like it.
+/// Proposes a filter that matches a topic and the other topics that resemble it.
 ///
 /// Owner: one proposal.
 final class FilterProposal {
-  /// With more names than this, a level becomes a tag instead of a column for each.
+  /// If the field level has more distinct names than this, it becomes a tag instead of one column
+  /// per name.
   private static final int FIELD_NAMES_MAX = 40;
 
-  /// Last levels that tell the kind of a message, not its source.
+  /// Matches final topic levels that describe the kind of a message, and not its source.
   private static final Pattern KIND =
       Pattern.compile("(?i)state|status|value|data|telemetry|sensor|events?|up|json");
 
@@ -34,12 +35,13 @@ final class FilterProposal {
   private static final Pattern SERIAL = Pattern.compile("(?i)(.*[-_])?(?=.*\\d)[\\da-f:]{6,}");
   private static final Pattern ID = Pattern.compile("(?i).*\\d|(0x)?[\\da-f:-]{8,}");
 
-  /// Levels that say what the next level is.
+  /// Matches levels such as `devices` that describe what the next level is.
   private static final Pattern COLLECTION =
       Pattern.compile(
           "(?i)(device|sensor|machine|room|site|line|floor|building|meter|vehicle|node|gateway|station|zone)s?");
 
-  /// The topics of known systems, each with its filter. `@` is a level, and the first match counts.
+  /// The topic patterns of known systems, each with its filter. `@` stands for one level, and the
+  /// first match wins.
   private static final List<List<String>> KNOWN =
       """
       spBv1\\.0/@/D[A-Z]+/@/@                   spBv1.0/{group}/{type}/{edge}/{device}
@@ -80,7 +82,7 @@ final class FilterProposal {
   private final boolean endsInKind;
   private final Map<Integer, String> names = new HashMap<>();
 
-  /// @param all the first one is the one that the filter must match
+  /// @param all the samples. The filter must match the first sample
   FilterProposal(List<Sample> all) {
     this.all = all;
     chosen = all.getFirst();
@@ -144,8 +146,8 @@ final class FilterProposal {
                             at -> (at == root && !rootIsDevice) || (endsInKind && at == last))
                         && chosen.isLike(sample))
             .toList();
-    // More devices will come, so each level that may be a name is a tag, unless that takes in other
-    // kinds of payloads.
+    // More devices may be added later, so each level that may be a name becomes a tag, unless the
+    // filter would then match other kinds of payloads.
     boolean isUniform =
         all.stream()
             .allMatch(
@@ -188,10 +190,11 @@ final class FilterProposal {
         && positions().filter(where).allMatch(at -> others.get(at).equals(levels.get(at)));
   }
 
-  /// The level that says what a plain value is; -1: none does.
+  /// Returns the index of the level that names a plain value, or -1 if there is none.
   private int fieldLevel() {
     int likely = endsInKind && last - root >= 3 ? last - 1 : last;
-    // In `battery/soc`, a neighbour like `battery/power` shows that it is the later one.
+    // For `battery/soc`, a sibling like `battery/power` shows that the field is the later level,
+    // and not `battery`.
     int quantityLevel = positions().filter(at -> is(QUANTITY, at)).max().orElse(last);
     return positions()
         .filter(
@@ -244,9 +247,9 @@ final class FilterProposal {
     return IntStream.range(0, levels.size());
   }
 
-  /// A name for the rule with this filter.
+  /// Proposes a name for the rule with this filter.
   ///
-  /// @param taken in lower case
+  /// @param taken the names that are already in use, in lower case
   static String ruleName(String filter, Collection<String> taken) {
     List<String> words =
         Stream.of(filter.replace("spBv1.0", "sparkplug").replaceFirst("^N/", "victron/").split("/"))

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds what a rule should leave out: bulk, arrays whose positions change their meaning, and
-/// readings of bad quality.
+/// Finds the values that a rule should ignore: large arrays and objects, arrays in which the
+/// meaning of a position varies, and readings of bad quality.
 ///
 /// Owner: one proposal.
 final class IgnoreProposal {
@@ -29,7 +29,7 @@ final class IgnoreProposal {
   private final Questions questions;
   private final List<String> ignored = new ArrayList<>();
 
-  /// @param readings null: each message is one reading
+  /// @param readings the path to the readings, or null if each message is one reading
   IgnoreProposal(
       List<Sample> samples,
       @Nullable ReadingPath readings,
@@ -41,7 +41,7 @@ final class IgnoreProposal {
     this.questions = questions;
   }
 
-  /// The entries of `ignore`.
+  /// Returns the proposed entries of the rule's `ignore` setting.
   List<String> paths() {
     arrays().forEach(this::consider);
     if (readings == null) {
@@ -109,7 +109,7 @@ final class IgnoreProposal {
     return false;
   }
 
-  /// Such an array can be an earlier reading.
+  /// Whether the array contains a date, which suggests that it holds an earlier reading.
   private boolean hasDate(String path) {
     return samples.stream()
         .flatMap(sample -> array(sample, path).stream())
@@ -117,7 +117,8 @@ final class IgnoreProposal {
             value -> value instanceof String text && text.matches("\\d{4}[-/]\\d\\d[-/]\\d\\d.*"));
   }
 
-  /// The objects with the most keys go first, until a point has room for the rest.
+  /// Ignores large objects, starting with those that have the most keys, until the remaining values
+  /// fit in one point.
   private void ignoreLargeObjects(@Nullable Object tree) {
     Map<String, Integer> sizes = new TreeMap<>();
     Part.members(

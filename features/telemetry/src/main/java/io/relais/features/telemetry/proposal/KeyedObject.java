@@ -13,19 +13,19 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The objects at one path of the samples. It tells whether their keys are data, as in `{"Oven":
-/// [...], "Freezer": [...]}`, or only the names of fields.
+/// The objects at one path in the samples. Decides whether their keys are data, as in `{"Oven":
+/// [...], "Freezer": [...]}`, or just field names.
 ///
 /// Owner: one proposal.
 final class KeyedObject {
   private static final int DEPTH_MAX = 6;
 
-  /// The usual keys of a list of readings.
+  /// Matches the usual names for a list of readings.
   private static final Pattern LIST_NAME =
       Pattern.compile(
           "[a-z][a-zA-Z_]*s|(?i:(.*[_a-z])?(data|values|readings|records|messages|measurements|samples|items|metrics|events|points|results|telemetry|payload|body|log|history|buffer|batch|list)|d)");
 
-  /// The parts of one quantity.
+  /// Matches the names of the components of a single quantity.
   private static final Pattern COMPONENT =
       Pattern.compile("(?i)value|val|x|y|z|min|max|avg|mean|data|raw");
 
@@ -38,7 +38,7 @@ final class KeyedObject {
   /// @param hasArrays whether each key has an array of readings
   record Keys(KeyRole role, boolean hasArrays) {}
 
-  /// @param quantities the last keys of the measured numbers in it, at any depth
+  /// @param quantities the innermost keys of the measured numbers in the value, at any depth
   private record Member(String key, Object value, Set<String> quantities, boolean hasTime) {
     boolean hasReadings() {
       return hasTime || !quantities.isEmpty();
@@ -52,8 +52,8 @@ final class KeyedObject {
   private boolean hasSingleValues;
   private boolean namesDevice;
 
-  /// @param path from the root of the payload, for questions
-  /// @param isOfDevice whether an outer key names a device
+  /// @param path the path from the root of the payload, for use in questions
+  /// @param isOfDevice whether an outer key identifies a device
   KeyedObject(String path, boolean isOfDevice) {
     namesDevice = isOfDevice;
     this.path = path;
@@ -103,9 +103,9 @@ final class KeyedObject {
     return hasTime;
   }
 
-  /// @param isNested whether the objects are within the elements of a batch
-  /// @param hasValuesOutside whether measured numbers lie outside of the objects
-  /// @return null if the keys are only the names of fields
+  /// @param isNested whether the objects are inside the elements of a batch
+  /// @param hasValuesOutside whether there are measured numbers outside the objects
+  /// @return null if the keys are just field names
   @Nullable Keys decide(boolean isNested, boolean hasValuesOutside, Questions questions) {
     if (hasTimeKeys && !hasOtherContainers) {
       return new Keys(KeyRole.TIME, members.stream().anyMatch(KeyedObject::isArray));
@@ -113,7 +113,7 @@ final class KeyedObject {
     List<Member> arrays =
         members.stream().filter(member -> isArray(member) && member.hasReadings()).toList();
     if (distinctKeys(arrays) > 1 && (haveTimes(arrays) || areAlike(arrays))) {
-      // Below a device, each array of single values is one of its quantities.
+      // Within a device, each array of single values is one of the device's quantities.
       boolean areQuantities =
           namesDevice
               && arrays.stream()
@@ -159,7 +159,8 @@ final class KeyedObject {
     return member.value instanceof List;
   }
 
-  /// Such an array is a list of devices, and not the buffer of one device.
+  /// Whether the member's elements contain arrays. If so, the member is a list of devices, and not
+  /// the buffered readings of one device.
   private static boolean hasInnerArrays(Member member) {
     return Trees.members(member.value).values().stream()
         .flatMap(element -> Trees.members(element).values().stream())
@@ -174,7 +175,7 @@ final class KeyedObject {
     return candidates.stream().allMatch(Member::hasTime);
   }
 
-  /// Whether each has a quantity in common with the first.
+  /// Whether every member has a quantity in common with the first member.
   private static boolean areAlike(List<Member> candidates) {
     return candidates.stream()
         .noneMatch(

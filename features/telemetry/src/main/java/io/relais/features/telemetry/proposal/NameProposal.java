@@ -7,9 +7,9 @@ import java.util.Locale;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The fields of readings like `{"name": "temp", "value": 21}`.
+/// The name field and the value field of readings like `{"name": "temp", "value": 21}`.
 ///
-/// @param valueField null: the readings have several values
+/// @param valueField the value field, or null if each reading has several values
 record NameProposal(String nameField, @Nullable String valueField) {
   private static final List<String> NAME_FIELDS =
       List.of(
@@ -33,9 +33,9 @@ record NameProposal(String nameField, @Nullable String valueField) {
 
   private static final List<String> VALUE_FIELDS = List.of("value", "v", "val");
 
-  /// @param time the path of their time, if they have one
-  /// @param tags paths that are known to tell devices apart
-  /// @return null if they have no names, or too many for columns
+  /// @param time the path of the readings' time, or an empty list if they have none
+  /// @param tags the paths that are known to distinguish devices
+  /// @return null if the readings have no names, or too many distinct names to use as columns
   static @Nullable NameProposal of(
       List<Part> all, boolean areElements, List<String> time, List<String> tags) {
     String value = valueField(all);
@@ -91,7 +91,8 @@ record NameProposal(String nameField, @Nullable String valueField) {
     return parts.stream().filter(part -> part.values().containsKey(nameField)).toList();
   }
 
-  /// As `measurementId` does to `measurementValue`.
+  /// Whether the path is the ID that belongs to the value field, as `measurementId` belongs to
+  /// `measurementValue`.
   private static boolean belongsTo(String path, String value) {
     return Part.words(value).contains(" ")
         && Part.words(path).equals(Part.words(value).replaceFirst("\\w+$", "id"));

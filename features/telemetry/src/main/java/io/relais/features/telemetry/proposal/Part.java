@@ -18,17 +18,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A payload or an element of its array, with its single values by their paths.
+/// A payload, or an element of an array in a payload, with its scalar values by path.
 record Part(Sample sample, Map<String, Object> values) {
   private static final int DEPTH_MAX = 6;
   private static final Pattern WORD_BREAK = Pattern.compile("(?<=[a-z])(?=[A-Z])|[-_@ ]+");
 
-  /// Numbers that say nothing about what a device measures.
+  /// Matches the names of numbers that are metadata, and not measurements.
   private static final Pattern BOOKKEEPING =
       Pattern.compile(
           "(.* )?(id|idx|index|seq|sequence|number|no|cnt|version|ver|ts|time|timestamp|origin|created|at|code|type|port|channel|address|addr|rssi|snr|uptime|heap|q|qc|quality|count|interval)");
 
-  /// Leaves out inner arrays.
+  /// Creates a part from the scalar values of a tree. Nested arrays are skipped.
   static Part of(Sample sample, @Nullable Object tree) {
     Map<String, Object> values = new LinkedHashMap<>();
     members(
@@ -41,7 +41,7 @@ record Part(Sample sample, Map<String, Object> values) {
     return new Part(sample, values);
   }
 
-  /// Visits the members of a tree and of its inner objects.
+  /// Visits the members of a tree and of its nested objects.
   static void members(@Nullable Object tree, BiConsumer<String, Object> visitor) {
     members("", tree, 1, visitor);
   }
@@ -61,7 +61,7 @@ record Part(Sample sample, Map<String, Object> values) {
             });
   }
 
-  /// The paths that most of these parts have.
+  /// Returns the paths that at least half of the parts have.
   static List<String> usualPaths(List<Part> parts) {
     Map<String, Integer> counts = new LinkedHashMap<>();
     parts.forEach(
@@ -72,12 +72,12 @@ record Part(Sample sample, Map<String, Object> values) {
         .toList();
   }
 
-  /// @return empty if it has nothing there
+  /// @return an empty string if the part has no value at the path
   String text(String path) {
     return Trees.text(values.getOrDefault(path, ""));
   }
 
-  /// The last key of a path in words, like `device id` for `meta.deviceId`.
+  /// Splits the last key of a path into lower-case words, such as `device id` for `meta.deviceId`.
   static String words(String path) {
     String named = path.endsWith(".val") ? path.substring(0, path.lastIndexOf('.')) : path;
     return WORD_BREAK
@@ -87,7 +87,7 @@ record Part(Sample sample, Map<String, Object> values) {
         .toLowerCase(Locale.ROOT);
   }
 
-  /// The paths at which some of these parts have a measured number.
+  /// Returns the paths at which at least one of the parts has a measured number.
   static List<String> measured(List<Part> parts) {
     return parts.stream()
         .flatMap(part -> part.values.entrySet().stream())
@@ -102,13 +102,13 @@ record Part(Sample sample, Map<String, Object> values) {
     return BOOKKEEPING.matcher(words(path)).matches();
   }
 
-  /// How many parts have another number for a field than an earlier part of their message, although
-  /// they agree at some paths.
+  /// Counts the parts that agree with an earlier part of the same message at `paths`, but have a
+  /// different number in some field.
   static int conflicts(List<Part> parts, List<String> paths) {
     return bySample(parts).stream().mapToInt(message -> overlaps(message, paths)).sum();
   }
 
-  /// The same for all messages of a topic together.
+  /// Like [#conflicts], but compares the parts across all messages of a topic.
   static int overlaps(List<Part> parts, List<String> paths) {
     int count = 0;
     for (List<Part> same : series(parts, paths)) {
@@ -125,7 +125,7 @@ record Part(Sample sample, Map<String, Object> values) {
     return count;
   }
 
-  /// The parts of each message.
+  /// Groups the parts by message.
   static Collection<List<Part>> bySample(List<Part> parts) {
     IdentityHashMap<Sample, List<Part>> messages = new IdentityHashMap<>();
     parts.forEach(
@@ -137,8 +137,7 @@ record Part(Sample sample, Map<String, Object> values) {
     return value instanceof Number || (value instanceof String text && Texts.isQuantity(text));
   }
 
-  /// How many parts cannot be told from an earlier one of their message by the values at some
-  /// paths.
+  /// Counts the parts that have the same values at `paths` as an earlier part of the same message.
   static int collisions(List<Part> parts, List<String> paths) {
     IdentityHashMap<Sample, Set<List<String>>> seen = new IdentityHashMap<>();
     parts.forEach(
@@ -147,7 +146,8 @@ record Part(Sample sample, Map<String, Object> values) {
     return parts.size() - seen.values().stream().mapToInt(Set::size).sum();
   }
 
-  /// Whether parts of one topic differ at a path, although they agree at some others.
+  /// Whether any parts of the same topic differ at `path` although they agree at the `others`
+  /// paths.
   static boolean varies(List<Part> parts, String path, List<String> others) {
     return series(parts, others).stream()
         .anyMatch(
@@ -160,7 +160,7 @@ record Part(Sample sample, Map<String, Object> values) {
                     > 1);
   }
 
-  /// The parts by their topic and some tags.
+  /// Groups the parts by their topic and the values of the given tags.
   static Collection<List<Part>> series(List<Part> parts, List<String> tags) {
     return parts.stream()
         .collect(Collectors.groupingBy(part -> List.of(part.sample.topic(), part.texts(tags))))

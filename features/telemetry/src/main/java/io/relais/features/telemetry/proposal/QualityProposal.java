@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the codes with which a device says that a value is bad. Such a value is mostly 0, so a
-/// code is good if it comes with other values too.
+/// Finds the quality codes with which a device marks a value as bad. A bad value is usually 0, so a
+/// code counts as good if it also occurs with other values.
 final class QualityProposal {
   static final Pattern KEY =
       Pattern.compile(
@@ -22,14 +22,14 @@ final class QualityProposal {
   private static final Pattern BAD_WORD =
       Pattern.compile("(?i)bad.*|error|err|fault|failed|failure|invalid|timeout|stale");
 
-  /// In OPC DA, whose good code is 192.
+  /// The bad quality codes of OPC DA, in which the good code is 192.
   private static final List<String> BAD_IN_OPC =
       List.of("0", "4", "8", "12", "16", "20", "24", "28", "32");
 
-  /// For each key and code, whether it has come with a value other than 0.
+  /// For each key and code, whether the code has occurred with a value other than 0.
   private final Map<String, Map<String, Boolean>> codes = new TreeMap<>();
 
-  /// @return entries of `ignore`, like `qc=0`
+  /// @return entries for the rule's `ignore` setting, such as `qc=0`
   static List<String> of(List<Sample> samples, Questions questions) {
     var proposal = new QualityProposal();
     samples.forEach(sample -> proposal.visit(sample.payload().tree()));

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// What a proposal has had to guess, and what a person has answered.
+/// The questions on which a proposal had to guess, and the user's answers to them.
 ///
 /// Owner: one proposal.
 public final class Questions {
@@ -33,12 +33,12 @@ public final class Questions {
   private final Map<String, Boolean> answers;
   private final Map<String, ProposedRule.Question> asked = new LinkedHashMap<>();
 
-  /// @param answers by the ID of their question
+  /// @param answers the user's answers, by question ID
   public Questions(Map<String, Boolean> answers) {
     this.answers = answers;
   }
 
-  /// @return the answer, or else the guess
+  /// @return the user's answer, or the guess if there is no answer
   boolean ask(Kind kind, String subject, boolean guess) {
     String id = kind.id(subject);
     boolean answer = answers.getOrDefault(id, guess);
@@ -46,7 +46,8 @@ public final class Questions {
     return answer;
   }
 
-  /// Asks only if the guess is not sure, or somebody has answered all the same.
+  /// Like [#ask], but just returns the guess if it is certain and the user has not answered the
+  /// question anyway.
   boolean decide(Kind kind, String subject, boolean guess, boolean isSure) {
     return isSure && !answers.containsKey(kind.id(subject)) ? guess : ask(kind, subject, guess);
   }

@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The time, name and tags that tell readings apart.
+/// The time, name and tags that distinguish readings.
 ///
-/// @param path to the readings; null: each message is one reading
-/// @param needsReadingPath whether the `readings` setting would read the path wrongly. Otherwise a
-///   proposal prefers that setting, because every cluster accepts it
+/// @param path the path to the readings, or null if each message is one reading
+/// @param needsReadingPath whether the `readings` setting would interpret the path incorrectly. If
+///   not, a proposal prefers that setting, because every cluster accepts it
 record ReadingKeys(
     @Nullable TimeProposal time,
     @Nullable NameProposal name,
@@ -30,7 +30,8 @@ record ReadingKeys(
         Level.MESSAGE, messages, TimeProposal.of(messages, local, false, questions), questions);
   }
 
-  /// The keys that the elements of a batch have themselves. This asks no questions.
+  /// Returns the keys that are in the elements of a batch themselves, and not inherited. Asks the
+  /// user no questions.
   static ReadingKeys ofElements(Batch batch, @Nullable ZoneId local) {
     var unasked = new Questions(Map.of());
     List<Part> ownParts = batch.ownParts();
@@ -52,8 +53,8 @@ record ReadingKeys(
     return new ReadingKeys(time, name, tags, null, false);
   }
 
-  /// Each level of a batch can have tags: the message, the elements that contain the readings, and
-  /// the readings themselves.
+  /// Returns the keys of a batch. Each level of a batch can have tags: the message, the elements
+  /// that contain the readings, and the readings themselves.
   static ReadingKeys of(Batch batch, @Nullable ZoneId local, Questions questions) {
     TimeProposal time = time(batch, local, questions);
     List<String> tags = new ArrayList<>(batch.keyFields(KeyRole.DEVICE));
@@ -99,7 +100,7 @@ record ReadingKeys(
     return time != null ? time : TimeProposal.of(batch.surroundings(), local, false, questions);
   }
 
-  /// @param tags gets the key of a group if it turns out to name a device
+  /// @param tags receives a group's name field if that field turns out to identify a device
   private static @Nullable NameProposal name(
       Batch batch, @Nullable TimeProposal time, List<String> tags, Questions questions) {
     List<String> keys = batch.keyFields(KeyRole.NAME);
@@ -119,7 +120,7 @@ record ReadingKeys(
     return name;
   }
 
-  /// What the readings say about a tag from an outer level.
+  /// Determines from the readings whether they need a tag from an outer level.
   private static Need need(
       Batch batch,
       int level,
@@ -161,7 +162,8 @@ record ReadingKeys(
         .anyMatch(tree -> Trees.textAt(tree, path) != null);
   }
 
-  /// The readings with their own values, and of the inherited values only some keys.
+  /// Returns the readings with their own values, plus only those inherited values that are listed
+  /// in `keys`.
   private static List<Part> readings(Batch batch, @Nullable NameProposal name, List<String> keys) {
     List<Part> readings = new ArrayList<>();
     for (Batch.Found found : batch.found()) {
@@ -179,10 +181,10 @@ record ReadingKeys(
     return name == null ? readings : name.named(readings);
   }
 
-  /// If many readings still collide, only their position in an array tells them apart. A few
-  /// collisions are a device that has measured twice in a second.
+  /// Adds the array index as a tag if many readings still collide, because then only their position
+  /// distinguishes them. A few collisions just mean that a device has measured twice in one second.
   ///
-  /// @param tags gets the field with the position
+  /// @param tags receives the field that contains the position
   private static Batch withPositions(
       Batch batch,
       @Nullable NameProposal name,

@@ -13,9 +13,9 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Proposes a rule that stores some messages right. The same words mean other things in other
-/// payloads, so this is a guess, for a person to check in the preview. Where the messages do not
-/// tell, it has [Questions].
+/// Proposes a rule that stores the sample messages correctly. The same words can mean different
+/// things in different payloads, so the proposal is a guess that the user should check in the
+/// preview. Where the messages are ambiguous, it raises [Questions].
 ///
 /// Owner: one proposal.
 public final class RuleProposal {
@@ -29,9 +29,10 @@ public final class RuleProposal {
     this.local = local;
   }
 
-  /// @param messages the rule is for the first one, and for others like it
-  /// @param mountPoint the start of the first topic, which the filter keeps; empty: no tenant
-  /// @param local the zone of whoever asks
+  /// @param messages the samples. The rule is for the first message and for others that resemble it
+  /// @param mountPoint the tenant's prefix of the first topic, which the filter keeps, or empty if
+  ///   there is no tenant
+  /// @param local the user's time zone
   /// @param taken the names of other rules, in lower case
   /// @throws IllegalArgumentException if no filter can match the first topic
   public static Rule of(
@@ -79,7 +80,8 @@ public final class RuleProposal {
         TypeProposal.of(untyped, read, libraries, questions));
   }
 
-  /// The first one that needs a key, unless that would spoil the values of other messages.
+  /// Returns the first format among the samples that a rule must set explicitly, unless that format
+  /// would garble the values of other messages.
   private static Format format(List<Sample> samples) {
     Format needed =
         samples.stream()

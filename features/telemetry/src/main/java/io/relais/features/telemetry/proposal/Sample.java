@@ -18,10 +18,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A message, in the format that it seems to have.
+/// A sample message, decoded in the format that it appears to have.
 ///
-/// @param format what a rule must say to read it so
-/// @param payload its tree is null if it cannot be read
+/// @param format the format that a rule must specify to decode the message in this way
+/// @param payload the decoded payload, whose tree is null if the message is unreadable
 record Sample(Arrival arrival, Format format, Decoded payload) {
   private static final int LOOKED_CHARS_MAX = 2_000;
   private static final String PAIR =
@@ -40,7 +40,7 @@ record Sample(Arrival arrival, Format format, Decoded payload) {
   static Sample as(Format format, Arrival arrival, Libraries libraries) {
     try {
       return new Sample(arrival, format, new Decoder(format, libraries).decode(arrival));
-    } catch (Unreadable problem) { // the preview of the rule shows it
+    } catch (Unreadable problem) { // the rule's preview shows the error
       return new Sample(arrival, format, new Decoded(format, null, null, problem));
     }
   }
@@ -96,7 +96,7 @@ record Sample(Arrival arrival, Format format, Decoded payload) {
         : Trees.members(tree).values().stream().anyMatch(Sample::hasNestedJson);
   }
 
-  /// The same message as the clients of its tenant see it.
+  /// Returns this message as the clients of its tenant see it, without the mount point.
   Sample withoutPrefix(String mountPoint) {
     Message local =
         Message.of(topic().substring(mountPoint.length()), arrival.message().payload(), 0, false);
@@ -115,7 +115,7 @@ record Sample(Arrival arrival, Format format, Decoded payload) {
     return !Trees.isContainer(payload.tree()) && payload.problem() == null;
   }
 
-  /// Whether one rule could be meant for both.
+  /// Whether the two samples are similar enough to share a rule.
   boolean isLike(Sample other) {
     Set<?> keys = Trees.members(payload.tree()).keySet();
     Set<?> others = Trees.members(other.payload.tree()).keySet();

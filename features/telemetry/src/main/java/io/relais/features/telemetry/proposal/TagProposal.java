@@ -10,21 +10,22 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Finds the fields that tell devices apart. With the right ones, each series continues from
-/// message to message, and has one reading at a time.
+/// Finds the fields that distinguish devices. With the right tags, each series continues from
+/// message to message, and has only one reading per timestamp.
 ///
 /// Owner: one proposal.
 final class TagProposal {
   private static final int TAGS_MAX = 6;
 
-  /// With fewer values, it says nothing that none of them repeats.
+  /// The minimum number of values needed to conclude that a field is unique. With fewer values, the
+  /// lack of repeats may be a coincidence.
   private static final int UNIQUE_VALUES_MIN = 4;
 
-  /// These name a device, even if only one was seen.
+  /// Matches fields that identify a device, even if only one device was seen.
   private static final Pattern DEVICE =
       Pattern.compile("(?i)(device|dev|sensor|node|station|meter)[_-]?(id|eui|name)|device");
 
-  /// These name one if they differ between the readings of a topic.
+  /// Matches fields that identify a device if they differ between the readings of a topic.
   private static final Pattern SOURCE =
       Pattern.compile(
           "(?i)(device\\.|tags\\.)?(id|idx|model|channel|device|sensor|node|station|meter|mac|serial|sn|addr|address|slave|register|name|host|room|location|zone|phase)");
@@ -42,7 +43,7 @@ final class TagProposal {
       Pattern.compile(
           ".*\\b(msg|message|packet|event|seq|sequence|trace|request|req|correlation|deduplication|transaction|frame|header|record|uplink|batch) ?(id|uuid|no|number|num|key)?|mid");
 
-  /// Fields whose words change in the readings of one device.
+  /// Matches fields whose strings change between the readings of a single device.
   private static final Pattern STATE =
       Pattern.compile(
           "(?i)(.* )?(status|state|mode|units?|u|uom|q|quality|level|event|action|message|msg|type|kind|error|alarm|result|reason|direction|comment|text|description|payload|data|raw|value|val|v)");
@@ -54,7 +55,7 @@ final class TagProposal {
 
   /// What the parts are.
   enum Level {
-    /// Messages that are one reading each.
+    /// Messages that each contain one reading.
     MESSAGE,
     /// Messages that contain a batch.
     ENVELOPE,
@@ -66,10 +67,10 @@ final class TagProposal {
 
   /// Whether the readings within the parts need a tag from the parts.
   enum Need {
-    /// Otherwise the readings of different messages would collide.
+    /// Without such a tag, the readings of different messages would collide.
     REQUIRED,
     POSSIBLE,
-    /// The readings name their devices themselves.
+    /// The readings already identify their devices.
     UNLIKELY
   }
 
@@ -79,7 +80,7 @@ final class TagProposal {
   private final Questions questions;
   private final List<String> tags = new ArrayList<>();
 
-  /// @param used the paths of their time and name, and of the tags of outer levels
+  /// @param used the paths of the parts' time and name, and of the tags of outer levels
   TagProposal(Level level, List<Part> parts, List<String> used, Questions questions) {
     this.level = level;
     this.parts = parts;
@@ -144,8 +145,8 @@ final class TagProposal {
     return tags;
   }
 
-  /// A batch often has several devices, now or in a later message. So this looks for the name of a
-  /// device even where the readings do not collide.
+  /// Looks for a field that identifies a device, even if the readings do not collide. A batch often
+  /// contains several devices, now or in a later message.
   private void findDevice(List<String> paths, Need need) {
     List<String> named =
         paths.stream()
@@ -178,8 +179,8 @@ final class TagProposal {
     }
   }
 
-  /// Takes an integer that separates colliding parts, if it looks more like an ID than like a
-  /// measured value.
+  /// Adds an integer field as a tag if it separates colliding parts, and looks more like an ID than
+  /// a measured value.
   private void findNumber(List<String> paths) {
     List<String> integers =
         paths.stream()
@@ -232,7 +233,7 @@ final class TagProposal {
         < Part.collisions(parts, known());
   }
 
-  /// Takes a field if the tags so far leave two devices in one series.
+  /// Adds a field as a tag if the tags chosen so far leave two devices in one series.
   private void consider(String path) {
     if (tags.contains(path) || SOURCE.matcher(path).matches()) {
       return;
@@ -293,10 +294,10 @@ final class TagProposal {
         && identifiesReadings(parts, path, used);
   }
 
-  /// Whether the elements of several messages all have an ID of their own. That is a UUID, or a
-  /// counter or long ID if the time tells the elements apart without it.
+  /// Whether the field is a unique ID of each element, across several messages. Such an ID is a
+  /// UUID, or else a counter or a long ID if the time already distinguishes the elements.
   ///
-  /// @param used the paths of their time and of other keys
+  /// @param used the paths of the elements' time and of their other keys
   static boolean identifiesReadings(List<Part> parts, String path, List<String> used) {
     int further = Part.collisions(parts, List.of());
     if (further == 0 || further == parts.size() - 1 || !neverRepeats(parts, path)) {
@@ -320,7 +321,7 @@ final class TagProposal {
             part -> part.values().get(path) instanceof Number && part.text(path).contains("."));
   }
 
-  /// Whether a value returns after another one, as the name of a device does.
+  /// Whether a value recurs after a different value, as the name of a device does.
   private boolean alternates(String path) {
     for (List<Part> series : Part.series(parts, tags)) {
       Set<String> seen = new HashSet<>();
@@ -336,7 +337,7 @@ final class TagProposal {
     return false;
   }
 
-  /// Whether each message has its own value, so that no series would continue.
+  /// Whether every message has a different value, so that no series would get a second point.
   private boolean isUnique(String path) {
     return parts.stream().map(part -> part.text(path)).distinct().count() == parts.size()
         && Part.collisions(parts, List.of()) == 0;

@@ -15,9 +15,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The field that has the time of a reading.
+/// The field that contains the time of a reading.
 ///
-/// @param zone null: UTC, or the times have an offset
+/// @param zone the time zone, or null if the times are in UTC or have an offset
 record TimeProposal(String field, @Nullable ZoneId zone) {
   private static final Pattern NAME =
       Pattern.compile(
@@ -35,10 +35,10 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
   private static final Pattern ANY =
       Pattern.compile(".*(time|date|stamp|epoch|utc).*|(.* )?(at|ts|tst|t|dt|origin|created)");
 
-  /// @param local the zone of whoever asks
-  /// @param areBuffered whether the parts are elements of an array, which the arrival cannot tell
-  ///   apart
-  /// @return null if the arrival is better
+  /// @param local the user's time zone
+  /// @param areBuffered whether the parts are elements of an array, which the arrival time cannot
+  ///   distinguish
+  /// @return null if it is better to use the arrival time
   static @Nullable TimeProposal of(
       List<Part> parts, @Nullable ZoneId local, boolean areBuffered, Questions questions) {
     List<TimeProposal> possible =
@@ -92,7 +92,7 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
     return chosen;
   }
 
-  /// The paths with strings, by which devices that measure at the same time differ.
+  /// Returns the paths with string values, which distinguish devices that measure at the same time.
   private static List<String> labels(List<Part> parts) {
     List<String> measured = Part.measured(parts);
     return Part.usualPaths(parts).stream()
@@ -101,7 +101,7 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
         .toList();
   }
 
-  /// Whether most values at a path are times, whatever the path is called.
+  /// Whether most values at a path are times, regardless of the path's name.
   static boolean hasTimes(List<Part> parts, String path) {
     List<Part> present =
         parts.stream()
@@ -112,8 +112,8 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
         > present.size();
   }
 
-  /// A number counts only if it is recent, because serial numbers and meter readings can be just as
-  /// large.
+  /// Whether the string is a time. A number counts only if it is a recent time, because serial
+  /// numbers and meter readings can be just as large.
   static boolean isTime(String text, Sample sample) {
     return text.length() >= 8
         && age(text, sample, new PayloadTime(null, null, null))
@@ -125,7 +125,8 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
     return NAME.matcher(path).matches() || ANY.matcher(Part.words(path)).matches();
   }
 
-  /// Times of measuring come first, then the usual names, then times of sending, then all others.
+  /// Ranks a time field by its name. Measurement times come first, then the usual names, then
+  /// transmission times, then all others.
   private static int rank(String path) {
     if (MEASURING.matcher(Part.words(path)).matches()
         && path.indexOf('.') == path.lastIndexOf('.')) {
@@ -137,7 +138,8 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
   private static @Nullable TimeProposal at(
       String path, List<Part> parts, @Nullable ZoneId local, boolean areBuffered) {
     List<Long> ages = ages(parts, path, ZoneOffset.UTC);
-    // A rule would refuse the messages without it, and a date alone would merge a whole day.
+    // A rule would reject the messages that lack the field, and a date without a time would merge a
+    // whole day.
     if (ages.isEmpty()
         || (!areBuffered
             && (ages.size() < parts.size()
@@ -161,12 +163,13 @@ record TimeProposal(String field, @Nullable ZoneId zone) {
         : null;
   }
 
-  /// Tasmota and rtl_433 send at once, by a clock whose zone the message does not tell.
+  /// Whether the message seems to come from Tasmota or rtl_433. Both send immediately, and use a
+  /// local time without specifying its zone.
   private static boolean hasLocalClock(Part part) {
     return part.values().containsKey("Time") || part.values().containsKey("model");
   }
 
-  /// How far each time that can be read is from now.
+  /// Returns the distance in nanoseconds between each parsable time and the arrival of its message.
   private static List<Long> ages(List<Part> parts, String path, ZoneId zone) {
     var times = new PayloadTime(null, zone, null);
     return parts.stream()

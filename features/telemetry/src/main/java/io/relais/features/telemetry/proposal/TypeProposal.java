@@ -40,7 +40,7 @@ final class TypeProposal {
 
   private TypeProposal() {}
 
-  /// @param rule says everything else
+  /// @param rule the proposed rule, complete except for the field types
   static List<Rule.Mapping> of(
       Rule rule, List<Sample> samples, Libraries libraries, Questions questions) {
     var reader = new PointReader(rule, libraries);
@@ -91,7 +91,7 @@ final class TypeProposal {
     try {
       return reader.read(sample.arrival(), sample.payload(), true).rows();
     } catch (Unreadable e) {
-      return List.of(); // the preview of the rule shows why
+      return List.of(); // the rule's preview shows the error
     }
   }
 
@@ -128,7 +128,8 @@ final class TypeProposal {
           ? Rule.Type.INTEGER
           : Rule.Type.AUTO;
     }
-    // Where many things share a field, one ID among them must not make all numbers texts.
+    // If many devices share a field, a single ID among its values must not turn all its numbers
+    // into strings.
     boolean areCodes =
         strings.stream().allMatch(text -> text.matches("\\p{XDigit}{4,}"))
             && strings.stream().anyMatch(text -> text.matches("\\d{16,}|.*[A-Fa-f].*"));
@@ -141,7 +142,8 @@ final class TypeProposal {
           ? Rule.Type.TEXT
           : Rule.Type.AUTO;
     }
-    // A meter pads its count with zeros, and so does hexadecimal, to whole bytes.
+    // Leading zeros are ambiguous: a meter pads its count with them, and hexadecimal is padded to
+    // whole bytes.
     if (strings.stream().allMatch(text -> text.matches("\\p{XDigit}{1,12}"))
         && strings.stream()
             .anyMatch(
@@ -160,7 +162,8 @@ final class TypeProposal {
                     Quantities.guess(text) != null
                         && !text.matches(".*,.*,.*|.*\\..*\\..*|\\+\\d{7,}|0\\d{12,}|\\d{12}W"))
             .toList();
-    // 950 W beside 1.2 kW, 1.235 beside 1.234,5 and 70.6 W as a longitude would be wrong numbers.
+    // These would be parsed as wrong numbers: 950 W next to 1.2 kW, 1.235 next to 1.234,5, and 70.6
+    // W as a longitude.
     boolean isUnclear =
         numbers.stream()
                     .map(text -> text.replaceAll("[-+−.,'\\d\\h]", ""))

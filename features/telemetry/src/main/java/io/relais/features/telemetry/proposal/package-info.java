@@ -1,4 +1,4 @@
-/// Proposes a rule from the messages that it will read.
+/// Proposes a data rule from samples of the messages that the rule will read.
 @NullMarked
 package io.relais.features.telemetry.proposal;
 

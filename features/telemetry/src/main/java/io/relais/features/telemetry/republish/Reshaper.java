@@ -34,19 +34,21 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the messages that a rule publishes for one that it has recorded. It remembers nothing.
+/// Builds the messages that a rule republishes for one recorded message. It keeps no state between
+/// messages.
 ///
-/// Their publisher names the rules that they have passed, like `$rule/first/second`.
+/// The publisher of each output lists the rules that the message has passed through, as in
+/// `$rule/first/second`.
 ///
-/// Owner: one thread at a time. Limits: the constants below, for one recorded message.
+/// Owner: one thread at a time. Limits: the constants below, per recorded message.
 public final class Reshaper {
   private static final String PUBLISHER = "$rule";
   private static final int RULES_MAX = 4;
   private static final int MESSAGES_MAX = 1_000;
   private static final int MORE_BYTES_MAX = 1 << 20;
 
-  /// @param message without an expiry
-  /// @param content its payload without the added time and publisher
+  /// @param message the message to publish, without an expiry
+  /// @param content the message's payload, without the added time and publisher
   public record Output(Message message, byte[] content) {}
 
   private final Rule rule;
@@ -101,7 +103,7 @@ public final class Reshaper {
         || (rule.layout().format() != Format.AUTO && rule.layout().format() != Format.JSON);
   }
 
-  /// @param leftOut hears of a part of the message that gives no output
+  /// @param leftOut receives the problem if a part of the message produces no output
   public List<Output> reshape(Arrival arrival, Consumer<Unreadable> leftOut) throws Unreadable {
     String publisher = requireNonNullElse(arrival.message().publisher(), "");
     List<String> passed =
@@ -109,7 +111,7 @@ public final class Reshaper {
             ? List.of(publisher.split("/", RULES_MAX + 1))
             : List.of(PUBLISHER);
     if (passed.getLast().equals(rule.name())) {
-      return List.of(); // its filter matches its own output
+      return List.of(); // the rule's filter matches the rule's own output
     }
     Decoded payload =
         readsPayload ? reader.admit(arrival) : new Decoded(Format.AUTO, null, null, null);
@@ -126,9 +128,10 @@ public final class Reshaper {
         .outputs(leftOut);
   }
 
-  /// Rules whose outputs all match their filters would answer each other, in every order.
+  /// Rejects an output that both this rule and the previous rule would read again. Such rules would
+  /// keep republishing each other's output, in every possible order.
   ///
-  /// @param others by the name of their rule
+  /// @param others looks up the reshapers of other rules by rule name
   public void requireNoLoop(Output output, Function<String, @Nullable Reshaper> others)
       throws Unreadable {
     String publisher = requireNonNull(output.message().publisher());
@@ -150,7 +153,7 @@ public final class Reshaper {
     return !reader.isSelective() && filter.matches(output.message().topic());
   }
 
-  /// The work on one message.
+  /// The processing of one message.
   private final class Pass {
     private final Arrival arrival;
     private final Decoded payload;
@@ -263,7 +266,7 @@ public final class Reshaper {
       add(name, Trees.json(all).getBytes(UTF_8), content, keptProperties());
     }
 
-    /// Those that do not describe the payload.
+    /// Returns the properties of the original message that do not describe its payload.
     private byte[] keptProperties() {
       Message original = arrival.message();
       if (original.properties().length == 0) {

@@ -13,15 +13,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers what rules have published on each topic, for `throttle` and `on-change`.
+/// Remembers what rules have published on each topic, for the `throttle` and `on-change` settings.
 ///
-/// Owner: the follower that republishes. Limits: a sixteenth of the heap. Beyond it, known topics
-/// stay, and further ones pass unchecked.
+/// Owner: the follower that republishes. Limits: a sixteenth of the heap. At the limit, known
+/// topics are kept, and messages on new topics pass unchecked.
 public final class Throttle {
   static final int TOPICS_MIN = 200_000;
   private static final int TOPIC_BYTES = 100;
 
-  /// @param neededMillis how long it matters
+  /// @param neededMillis how long this entry must be kept
   private record Sent(long run, long millis, long content, long neededMillis) {}
 
   private record Change(long topic, long offset, @Nullable Sent before) {}
@@ -43,9 +43,11 @@ public final class Throttle {
     }
   }
 
-  /// Whether a message may be published. If so, it counts as sent, until [#settle] says otherwise.
+  /// Whether a message may be published. If so, it counts as sent, unless [#settle] later reverts
+  /// it.
   ///
-  /// @param run tells apart the rules, and the times in which this node has seen all their messages
+  /// @param run identifies a rule and an uninterrupted period in which this node has seen all of
+  ///   that rule's messages
   public boolean passes(
       long run, Rule.Republish rule, Reshaper.Output output, StreamBlock.Entry cause) {
     if (!rule.onChange() && rule.throttle().isZero()) {
@@ -56,8 +58,8 @@ public final class Throttle {
     Sent last = topics.get(topic);
     boolean deletes = output.message().retain() && output.content().length == 0;
     if (last != null && !deletes) {
-      long age = Math.abs(cause.arrivalMillis() - last.millis); // the clock can be set back
-      // A value that stays the same must be renewed before it expires.
+      long age = Math.abs(cause.arrivalMillis() - last.millis); // the clock may have been set back
+      // An unchanged value must be republished before it expires.
       boolean isFresh = rule.expiry() == null || age < rule.expiry().toMillis() / 2;
       if (age < rule.throttle().toMillis()
           || (rule.onChange() && content == last.content && isFresh)) {
@@ -83,17 +85,19 @@ public final class Throttle {
     return topics.size() < topicsMax;
   }
 
-  /// Makes room after a run has ended.
+  /// Removes the entries of a run that has ended.
   public void forget(long run) {
     topics.values().removeIf(sent -> sent.run == run);
   }
 
-  /// How many messages have passed for lack of room. Any thread.
+  /// Returns how many messages have passed unchecked because the limit was reached. May be called
+  /// from any thread.
   public long unchecked() {
     return unchecked.get();
   }
 
-  /// @param below the messages from this offset on were not published after all
+  /// @param below the offset of the first message that was not published after all. The changes
+  ///   from this offset on are reverted
   public void settle(long below) {
     for (Change change : unsettled.reversed()) {
       if (change.offset >= below) {

@@ -1,4 +1,4 @@
-/// From a message to the messages that a rule publishes.
+/// Transforms a recorded message into the messages that a rule republishes.
 @NullMarked
 package io.relais.features.telemetry.republish;
 

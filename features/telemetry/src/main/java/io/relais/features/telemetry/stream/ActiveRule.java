@@ -6,9 +6,10 @@ import io.relais.telemetry.rule.Libraries;
 import io.relais.telemetry.rule.Rule;
 import java.util.Map;
 
-/// A rule of the current configuration. Its errors stay when it is edited.
+/// A rule of the current configuration. Its errors are kept when the rule is edited.
 ///
-/// @param sinkTags the tags that sinks get with each point, but not the history or the alarms
+/// @param sinkTags extra tags that sinks receive with each point. The history and the alarms do not
+///   receive them
 record ActiveRule(
     Rule rule,
     RuleErrors errors,

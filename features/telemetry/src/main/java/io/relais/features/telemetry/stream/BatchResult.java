@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a sink has said about one batch.
+/// The rejections that a sink has reported for one batch.
 ///
 /// Owner: the thread that writes the batch, and then the follower.
 final class BatchResult implements Sink.Rejections {
@@ -20,7 +20,7 @@ final class BatchResult implements Sink.Rejections {
   private final Map<Long, Map.Entry<Batch.Entry, String>> refusals =
       new LinkedHashMap<>(); // by offset
   long rejected;
-  long refused; // of those
+  long refused; // the part of `rejected` that was reported with refuse()
   @Nullable String reason;
 
   BatchResult(Batch batch) {

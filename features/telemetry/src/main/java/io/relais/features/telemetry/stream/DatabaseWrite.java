@@ -14,15 +14,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the lines of one request, and adds the accepted ones to the stream of a database.
+/// Validates the lines of one request, and adds the accepted lines to the stream of a database.
 ///
 /// The limits are checked against the history, which lags behind the stream. So a request that adds
 /// a series or a field holds a lock until the history has caught up. All other requests run in
 /// parallel.
 ///
-/// Owner: the thread of the request.
+/// Owner: the request thread.
 final class DatabaseWrite {
-  /// Telegraf and Home Assistant give up after five seconds.
+  /// The timeout of each wait. Telegraf and Home Assistant time out after five seconds.
   private static final Duration WAIT = Duration.ofSeconds(2);
 
   private final String database;
@@ -45,10 +45,11 @@ final class DatabaseWrite {
     check = history.checkWrite(database, false);
   }
 
-  /// Returns when the store has synced the accepted lines, in a cluster on a majority.
+  /// Writes the lines, and returns when the store has synced the accepted lines (in a cluster, on a
+  /// majority of the nodes).
   ///
-  /// @throws IOException if the database cannot take points now. Some lines may be stored, and the
-  ///   request can be repeated
+  /// @throws IOException if the database cannot accept points now. Some lines may already be
+  ///   stored, and the request can be retried
   WriteResult run(InputStream lines, LineParser parser) throws IOException, InterruptedException {
     var scanner = new LineScanner(lines);
     var entry = new WrittenLines(feed.entryBytesMax());

@@ -10,8 +10,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// A [Deletion] as an entry of a rule's stream, from cluster format 5 on. No filter matches its
-/// topic, so no client can publish one. The bytes are part of the store's format.
+/// Encodes a [Deletion] as an entry of a rule's stream, since cluster format 5. No filter matches
+/// the entry's topic, so a client cannot forge such an entry. The encoding is part of the store's
+/// format.
 final class DeletionEntry {
   private static final String TOPIC = "$delete";
 

@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// An index of the series whose devices were removed. Such a series raises no alarm until it gets a
 /// newer point. Immutable.
 public final class EndedSeries {
-  /// The time of a series that has not ended.
+  /// The sentinel end time of a series that has not ended.
   static final long NOT_ENDED = Long.MIN_VALUE;
 
   /// Selects the series of a rule that have at least these tags.
   ///
-  /// @param field selects only the alarms on this field, or with an empty string, the alarms that
-  ///   name no field. Null selects all alarms
+  /// @param field restricts the selection to the alarms on this field. An empty string selects the
+  ///   alarms that have no field, and null selects all alarms
   public record Selector(String rule, Map<String, String> tags, @Nullable String field) {
     /// Whether an alarm of the rule watches these series and no others.
     public boolean isOnlySubjectOf(Rule.Condition alarm) {
@@ -30,9 +30,10 @@ public final class EndedSeries {
 
   /// The series of one removed device.
   ///
-  /// @param name the last name of the device
-  /// @param millis when the device was removed, by the system clock, which also dates the points
-  /// @param logTimeMillis the same moment in log time, which dates discovery messages
+  /// @param name the most recent name of the device
+  /// @param millis when the device was removed, by the system clock, which also timestamps the
+  ///   points
+  /// @param logTimeMillis the same moment in log time, which timestamps discovery messages
   public record Ending(String name, long millis, long logTimeMillis, List<Selector> series) {}
 
   private final Map<Selector, Long> endedMillis = new HashMap<>();
@@ -53,7 +54,7 @@ public final class EndedSeries {
     return tagNamesByRule.containsKey(rule);
   }
 
-  /// When a series last ended for an alarm, or [#NOT_ENDED].
+  /// Returns the latest time at which the series was ended for the alarm, or [#NOT_ENDED].
   long endedMillis(String rule, Rule.Condition alarm, Map<String, String> tags) {
     long latest = NOT_ENDED;
     for (Set<String> names : tagNamesByRule.getOrDefault(rule, Set.of())) {

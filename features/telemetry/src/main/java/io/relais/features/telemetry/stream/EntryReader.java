@@ -21,7 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Says what one sink gets of the entries in a rule's stream.
+/// Converts the entries of a rule's stream to the points that one sink receives.
 ///
 /// Owner: the follower of that sink.
 final class EntryReader {
@@ -94,7 +94,8 @@ final class EntryReader {
         : points.points().stream().map(this::withSinkTags).toList();
   }
 
-  /// A tag or field of the rule comes first, because databases need distinct column names.
+  /// Adds the sink tags to a point. A tag or field of the rule with the same name takes precedence,
+  /// because databases need distinct column names.
   private Point withSinkTags(Point point) {
     SortedMap<String, String> tags = new TreeMap<>(point.tags());
     active
@@ -111,7 +112,8 @@ final class EntryReader {
     return new Point(point.timeNanos(), tags, point.fields());
   }
 
-  /// Whether an entry changes what the sink has already. Such an entry needs a batch of its own.
+  /// Whether an entry changes data that the sink already has. Such an entry must be in a separate
+  /// batch.
   boolean isCorrection(StreamBlock.Entry entry) {
     return DeletionEntry.isIn(entry.message())
         ? sink instanceof History || sink instanceof ValueAlarms

@@ -45,19 +45,20 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings the streams of some rules to one sink: reads messages, turns them into points, writes
-/// these, and then moves its offset in the store. If the sink fails, the messages wait in the
-/// store, and this thread sleeps.
+/// Delivers the streams of a set of rules to one sink. It reads messages, converts them to points,
+/// writes the points, and then advances its offset in the store. If the sink fails, the messages
+/// wait in the store, and the follower's thread sleeps.
 ///
-/// Owner: its thread. Any thread may call the methods that are neither private nor of the worker.
-/// Limits: one page of [#PAGE_BYTES] and one batch of about [#BATCH_BYTES] in memory.
+/// Owner: the follower's thread. Any thread may call the non-private methods, except those of
+/// `Worker.Task`. Limits: one page of [#PAGE_BYTES] and one batch of about [#BATCH_BYTES] in
+/// memory.
 final class Follower implements Worker.Task {
   private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
   private static final long PAGE_BYTES = 1 << 20;
   private static final long BATCH_BYTES = 6 << 20;
 
-  /// In one turn. The first batch of a rule may create its measurement, and other rules wait for
-  /// that.
+  /// The maximum number of rules that write their first batch in one turn. A rule's first batch may
+  /// create its measurement, which delays the other rules.
   private static final int FIRST_BATCHES_MAX = 64;
 
   private static final Duration IDLE = Duration.ofMillis(50);
@@ -65,9 +66,9 @@ final class Follower implements Worker.Task {
   private static final Duration UNUSED_HISTORY = Duration.ofSeconds(2); // see HistoryRepair
   private static final Duration PROBE_PAUSE = Duration.ofMillis(100);
 
-  /// @param name of the sink
-  /// @param key its name in streams
-  /// @param isOnDuty whether this node writes to the sink now
+  /// @param name the name of the sink
+  /// @param key the follower's name in the streams
+  /// @param isOnDuty whether this node currently writes to the sink
   /// @param forcesSyncs whether messages must not wait for the store's sync interval
   record Task(
       String name,
@@ -81,19 +82,20 @@ final class Follower implements Worker.Task {
     }
   }
 
-  /// Can replace the contents of the sink between two batches.
+  /// A hook that may replace the contents of the sink between two batches.
   interface Repair {
-    /// @return whether it has done so
+    /// @return whether the contents of the sink were replaced
     boolean poll() throws IOException, InterruptedException;
   }
 
-  /// @param send the part of the action that has fitted into the batch
-  /// @param commit counts the batch, and moves the offset behind it
+  /// @param send the part of the send action that fit in the batch
+  /// @param commit updates the counters, and advances the offset past the batch
   private record Attempt(Action.Send send, Answer answer, Runnable commit) {}
 
   /// A batch that is ready to be written.
   ///
-  /// @param correction its only entry, if that changes what the sink has already
+  /// @param correction the batch's only entry if that entry changes data that the sink already has,
+  ///   and otherwise null
   private record Prepared(
       Place place,
       Action.Send send,
@@ -104,7 +106,7 @@ final class Follower implements Worker.Task {
       long bytes,
       StreamBlock.@Nullable Entry correction) {}
 
-  /// The place in the stream of one rule.
+  /// The follower's position and delivery state in the stream of one rule.
   private final class Place {
     final long stream;
     final ActiveRule active;
@@ -112,9 +114,11 @@ final class Follower implements Worker.Task {
     final NamedFilter filter;
     final DeliveryMachine delivery =
         new DeliveryMachine(clock, Backoff.DEFAULT, PROBE_PAUSE, new SplittableRandom());
-    final TreeMap<Long, Runnable> commits = new TreeMap<>(); // by the offset that they lead to
-    final ArrayDeque<StreamBlock.Entry> page = new ArrayDeque<>(); // only during its turn
-    long end; // of the messages that the schedule has released
+    // by the offset that each commit advances to
+    final TreeMap<Long, Runnable> commits = new TreeMap<>();
+    // filled only during this rule's turn
+    final ArrayDeque<StreamBlock.Entry> page = new ArrayDeque<>();
+    long end; // end offset of the messages that the schedule has released
     boolean isEndSynced;
     boolean hasAskedSink;
     boolean triesAlone;
@@ -154,7 +158,7 @@ final class Follower implements Worker.Task {
   private volatile long wokenNanos;
   private volatile boolean hasStarted;
 
-  /// @param sink is closed when the follower stops
+  /// @param sink the sink, which is closed when the follower stops
   Follower(Task task, Sink sink, Store store, Clock clock) {
     this(task, sink, store, clock, () -> false);
   }
@@ -199,11 +203,12 @@ final class Follower implements Worker.Task {
     if (rules.isEmpty()) {
       return sink instanceof History history && !history.isUsed() ? UNUSED_HISTORY : WITHOUT_RULES;
     }
-    // Checking thousands of rules takes time.
+    // Pause longer if there are many rules, because checking thousands of them takes time.
     return pause.multipliedBy(1 + rules.size() / 200);
   }
 
-  /// One wake for each batch is enough.
+  /// Whether the follower was already woken within the last batch time. One wake-up per batch is
+  /// enough.
   private boolean ignoresWakes() {
     return clock.nanos() - wokenNanos < task.batchTime.toNanos();
   }
@@ -213,9 +218,9 @@ final class Follower implements Worker.Task {
     sink.close();
   }
 
-  /// Gives each rule one page, so that a long backlog does not hold up the other rules.
+  /// Processes one page per rule, so that a long backlog does not hold up the other rules.
   ///
-  /// @return whether more may be waiting
+  /// @return whether more messages may be waiting
   private boolean turn() throws InterruptedException {
     if (upkeep.isDue()) {
       maintain();
@@ -282,7 +287,8 @@ final class Follower implements Worker.Task {
 
   private Place place(ActiveRule active, StreamState stream, StreamState.Position stored) {
     Place place = places.get(stream.name());
-    // The store is ahead if it has deleted messages, or another node has written them.
+    // The stored offset is ahead if the store has deleted messages, or if another node has written
+    // them to the sink.
     long offset =
         place == null || place.stream != stream.id()
             ? stored.offset()
@@ -300,7 +306,8 @@ final class Follower implements Worker.Task {
     return place;
   }
 
-  /// Moves the offset as far as messages are finished. A batch can be taken before earlier ones.
+  /// Advances the offset past all consecutive finished messages. The sink may accept a batch before
+  /// earlier batches.
   private void commit(Place place) {
     place.delivery.onRemoved(place.offset);
     place.commits.headMap(place.offset, true).clear();
@@ -309,7 +316,7 @@ final class Follower implements Worker.Task {
     }
     if (place.couldSkip != place.delivery.canSkip()) {
       place.couldSkip = place.delivery.canSkip();
-      failures.cancelSkip(); // it was meant for an earlier outage
+      failures.cancelSkip(); // a pending skip request was meant for an earlier outage
     }
   }
 
@@ -324,7 +331,7 @@ final class Follower implements Worker.Task {
     return "An internal error occurred; see the log";
   }
 
-  /// @return whether it has tried to write something
+  /// @return whether a write was attempted
   private boolean writePage(Place place) throws InterruptedException {
     long startNanos = clock.nanos();
     boolean hasTried = false;
@@ -349,14 +356,14 @@ final class Follower implements Worker.Task {
     return hasTried;
   }
 
-  /// @return null if the sink has these messages already, or the store does not have them
+  /// @return null if the sink already has these messages, or if the store no longer has them
   private @Nullable Attempt attempt(Place place, Action.Send send) throws InterruptedException {
     try {
       return !skipsStored(place) && read(place, send.from(), send.below())
           ? write(prepare(place, send))
           : null;
     } catch (IOException | RuntimeException e) {
-      place.hasAskedSink = false; // it may have stored the batch after all
+      place.hasAskedSink = false; // the sink may have stored the batch despite the error
       Answer answer =
           e instanceof Sink.TryLater later
               ? new Answer.NotNow(forOperators(e), later.pause())
@@ -365,7 +372,7 @@ final class Follower implements Worker.Task {
     }
   }
 
-  /// @return whether the sink was ahead
+  /// @return whether the sink was ahead, so that messages were skipped
   private boolean skipsStored(Place place) throws IOException {
     long sinkOffset = place.hasAskedSink ? 0 : offsetOfSink(place);
     if (sinkOffset <= place.offset) {
@@ -407,8 +414,9 @@ final class Follower implements Worker.Task {
     advance(place, place.offset + 1, 0, 0, 1);
   }
 
-  /// After a crash, the history is ahead of its offset in the store. But if it is ahead of the
-  /// whole stream, the store comes from a backup, and uses these offsets again for new messages.
+  /// Returns the offset up to which the sink has the messages. After a crash, the history is ahead
+  /// of its offset in the store. But if it is ahead of the whole stream, the store was restored
+  /// from a backup, and reuses these offsets for new messages.
   private long offsetOfSink(Place place) throws IOException {
     long sinkOffset = sink.offset(place.active.rule().name(), place.stream);
     long end = endsAtStart.getOrDefault(place.stream, Long.MAX_VALUE);
@@ -419,7 +427,8 @@ final class Follower implements Worker.Task {
     return Math.min(sinkOffset, Math.min(end, place.end));
   }
 
-  /// Lets the page begin in a range.
+  /// Ensures that the page begins within the given range of offsets, reading from the store if
+  /// necessary.
   ///
   /// @return false if the store has deleted that range
   private boolean read(Place place, long from, long below) throws InterruptedException {
@@ -578,7 +587,7 @@ final class Follower implements Worker.Task {
     return Answer.TAKEN;
   }
 
-  /// About what a point needs in memory.
+  /// Estimates the memory that a point uses.
   private static long bytes(Point point) {
     long bytes = 64;
     if (point.tags() instanceof KeyedTags tags) {
@@ -604,7 +613,8 @@ final class Follower implements Worker.Task {
 
   // ---- for other threads
 
-  /// Lets a follower with a short batch time look for new messages at once.
+  /// Wakes the follower, so that a follower with a short batch time checks for new messages
+  /// immediately.
   void wake() {
     if (!ignoresWakes()) {
       wokenNanos = clock.nanos();
@@ -612,11 +622,11 @@ final class Follower implements Worker.Task {
     }
   }
 
-  /// Lets the follower write the messages that are waiting only to save syncs.
+  /// Makes the follower write the messages that it is delaying only to save syncs.
   ///
   /// @param isChosen selects rules by name
-  /// @param includesUnsynced whether the store is made to sync its newest messages too
-  /// @return tells when there is nothing more to wait for
+  /// @param includesUnsynced whether to also make the store sync its newest messages
+  /// @return a condition that becomes true when there is nothing more to wait for
   BooleanSupplier flush(Predicate<String> isChosen, boolean includesUnsynced) {
     Map<Long, Long> ends = new HashMap<>(); // by stream
     for (ActiveRule active : rules) {
@@ -640,9 +650,9 @@ final class Follower implements Worker.Task {
     };
   }
 
-  /// Lets the follower write all that a stream has now, however large its backlog is.
+  /// Makes the follower write everything that is in the stream now, however large the backlog is.
   ///
-  /// @return tells when there is nothing more to wait for
+  /// @return a condition that becomes true when there is nothing more to wait for
   BooleanSupplier request(StreamState stream) {
     BooleanSupplier isWritten =
         () -> {
@@ -657,7 +667,7 @@ final class Follower implements Worker.Task {
     return () -> isWritten.getAsBoolean() || worker.isStopped() || problem() != null;
   }
 
-  /// @return the highest number if the stream no longer has this follower
+  /// @return `Long.MAX_VALUE` if the stream no longer has this follower
   private long storedOffset(long streamId) {
     StreamState stream = store.streams().withId(streamId);
     StreamState.Position position = stream == null ? null : stream.followers().get(task.key);
@@ -668,7 +678,7 @@ final class Follower implements Worker.Task {
     return rules;
   }
 
-  /// Why the sink fails now; null: it works.
+  /// Returns why the sink is currently failing, or null if it is working.
   @Nullable String problem() {
     return places.values().stream()
         .map(place -> place.delivery.outage())
@@ -681,7 +691,8 @@ final class Follower implements Worker.Task {
     return lastError;
   }
 
-  /// Why the sink has rejected a point in the last five minutes; null: it has not.
+  /// Returns why the sink last rejected a point, or null if it has rejected none in the last five
+  /// minutes.
   @Nullable String rejection() {
     LastError last = lastRejection;
     return last != null && last.at().isAfter(clock.instant().minus(Duration.ofMinutes(5)))
@@ -689,7 +700,8 @@ final class Follower implements Worker.Task {
         : null;
   }
 
-  /// The sink has the messages of a rule that arrived before this time; 0: it is not known yet.
+  /// Returns the time up to which the sink has all messages of a rule, by arrival time, or 0 if
+  /// that time is not known yet.
   long upToMillis(String rule) {
     Place place = places.get(rule);
     return place == null ? 0 : place.upToMillis;

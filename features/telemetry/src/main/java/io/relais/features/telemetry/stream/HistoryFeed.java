@@ -18,11 +18,11 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Adds imports, deletions and the writes to a database to the stream of a rule. So the history of
-/// every node gets them in the same place among the messages, also that of a node that is down.
+/// Adds imports, deletions and database writes to a rule's stream. Every node's history therefore
+/// receives them at the same position among the messages, even if the node is currently down.
 ///
-/// Owner: the thread that has created it. Limits: about [#AHEAD_BYTES_MAX] wait for this node's
-/// history.
+/// Owner: the thread that created it. Limits: at most about [#AHEAD_BYTES_MAX] bytes of added
+/// entries wait for this node's history.
 final class HistoryFeed implements Import.Destination {
   private static final long AHEAD_BYTES_MAX = 16 << 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -31,7 +31,7 @@ final class HistoryFeed implements Import.Destination {
   private static final Duration POLL = Duration.ofMillis(20);
   private static final Duration QUICK_POLL = Duration.ofMillis(2);
 
-  /// A query waits for the backlog of a database, so that backlog must be short.
+  /// A query waits until the database's backlog is written, so the backlog must stay small.
   private static final long WRITE_BACKLOG_BYTES_MAX = 4 << 20;
 
   private static final int WRITE_ENTRY_BYTES_MAX = 512 << 10;
@@ -66,7 +66,8 @@ final class HistoryFeed implements Import.Destination {
     }
   }
 
-  /// Adds the lines of a write as soon as the history's backlog is short enough.
+  /// Adds an entry with the lines of one database write as soon as the history's backlog is small
+  /// enough.
   void addWrite(Message entry, Duration backlogTimeout) throws IOException, InterruptedException {
     awaitBacklog(writeBacklogBytesMax(), backlogTimeout);
     submit(entry, WRITE_TIMEOUT);
@@ -88,7 +89,8 @@ final class HistoryFeed implements Import.Destination {
     }
   }
 
-  /// A size at which an entry cannot push unread entries out of the backlog.
+  /// Returns the maximum entry size, which is small enough that one entry cannot evict unread
+  /// entries from the backlog.
   int entryBytesMax() {
     return (int) Math.min(WRITE_ENTRY_BYTES_MAX, store.streams().fairShareBytes() / 4);
   }
@@ -100,8 +102,9 @@ final class HistoryFeed implements Import.Destination {
     }
   }
 
-  /// Makes the history write what the stream has now, and waits for that. It gives up without an
-  /// error, because the entries are safe, and a failing history has an alarm.
+  /// Makes the history write everything that is now in the stream, and waits until it has done so.
+  /// A timeout is not an error, because the entries are safely stored and a failing history raises
+  /// an alarm.
   void catchUp(Duration timeout) throws InterruptedException {
     StreamState stream = store.streams().get(rule);
     if (stream == null) {
@@ -142,7 +145,7 @@ final class HistoryFeed implements Import.Destination {
     aheadBytes = 0;
   }
 
-  /// Gives the histories of the other nodes a moment to come as far as the stream is now.
+  /// Waits briefly for the histories of the other nodes to reach the current end of the stream.
   void awaitOtherHistories() throws IOException, InterruptedException {
     long end = stream().next();
     long deadline = clock.nanos() + OTHER_NODES_TIMEOUT.toNanos();

@@ -10,11 +10,12 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Finds out once after a start whether the history is behind its offsets in the store. Then it has
-/// lost points that the backlog cannot give it again, for example because the disk has lost synced
-/// data. The gap would otherwise show only with the next message of the rule.
+/// Checks once after startup whether the history is behind the offsets that the store has recorded
+/// for it. If so, the history has lost points that the backlog can no longer supply, for example
+/// because the disk lost synced data. Without this check, the gap would go unnoticed until the
+/// rule's next message.
 ///
-/// Owner: the follower of the history.
+/// Owner: the history's follower.
 final class HistoryLossCheck {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryLossCheck.class);
 
@@ -47,7 +48,7 @@ final class HistoryLossCheck {
 
   private void check(StreamState stream, long offset) throws IOException {
     long historyOffset = history.offset(stream.name(), stream.id());
-    // A new node of a cluster has nothing yet, and copies the history of another node.
+    // A new cluster node has no history yet, and copies it from another node.
     if (historyOffset < offset && (historyOffset > 0 || !store.isShared())) {
       LOG.warn(
           "The history is missing the last {} messages of the rule {}",

@@ -28,12 +28,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives a node the history of another one that has all of its points and more. That is the case if
-/// the node is new, has lost its disk, or was away for longer than the backlog lasts. It compares
-/// with each other node after a start, and whenever its own history gets a gap.
+/// Replaces this node's history with a copy from another node that has all of this node's points
+/// and more. This is needed if the node is new, has lost its disk, or was offline for longer than
+/// the backlog covers. The history is compared with that of every other node after startup, and
+/// whenever it gets a new gap.
 ///
-/// Owner: the follower of the history, which writes nothing meanwhile. So the copy only has to be
-/// as far as this node, and the streams have the rest.
+/// Owner: the history's follower, which writes nothing during a repair. The copy therefore only has
+/// to reach this node's offsets, because the streams still hold all later messages.
 final class HistoryRepair {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryRepair.class);
   private static final String COVERAGE = "history coverage";
@@ -129,7 +130,7 @@ final class HistoryRepair {
       looks.endAfter(AFTER_FAILURE);
       return false;
     }
-    var caughtUp = new CountDownLatch(1); // the copy can be ahead of the streams of this node
+    var caughtUp = new CountDownLatch(1); // the copy may be ahead of this node's streams
     lane.catchUp();
     lane.look(unused -> true, unused -> caughtUp.countDown());
     lane.flush();
@@ -137,7 +138,8 @@ final class HistoryRepair {
     return true;
   }
 
-  /// @return null if it does not answer, as while it starts
+  /// @return the other node's coverage, or null if that node does not respond, for example during
+  ///   its startup
   private @Nullable Coverage ask(String other) {
     try {
       return transfers.ask(other, COVERAGE, (in, unused) -> Coverage.read(in));
@@ -147,7 +149,8 @@ final class HistoryRepair {
     }
   }
 
-  /// Leaves out new measurements whose messages all wait for this node.
+  /// Returns the remote coverage without the new measurements whose messages are all still in this
+  /// node's backlog.
   private Coverage withoutBacklog(Coverage remote, Coverage local) {
     Map<String, Coverage.Part> parts = new TreeMap<>(remote.parts());
     parts
@@ -160,7 +163,8 @@ final class HistoryRepair {
     return new Coverage(parts);
   }
 
-  /// Whether the other history has all messages that the streams no longer keep for this one.
+  /// Whether the other node's history has every message that the streams no longer keep for this
+  /// node's history.
   private boolean isAsFar(Coverage remote, Coverage local) {
     for (Map.Entry<String, Coverage.Part> entry : remote.parts().entrySet()) {
       Coverage.Part part = entry.getValue();
@@ -174,7 +178,8 @@ final class HistoryRepair {
     return true;
   }
 
-  /// @return -1 if this node does not follow that stream
+  /// @return the offset of this node's history in the stream, or -1 if the history does not follow
+  ///   the stream
   private long offsetIn(String name, long streamId) {
     StreamState stream = store.streams().get(name);
     StreamState.Position position =

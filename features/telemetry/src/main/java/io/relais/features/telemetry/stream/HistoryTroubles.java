@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Describes damage and pending deletions of the history for operators.
+/// Describes the history's damage and pending deletions to operators.
 public final class HistoryTroubles {
   private HistoryTroubles() {}
 
@@ -27,7 +27,8 @@ public final class HistoryTroubles {
           new Trouble(
               TelemetryHealth.HISTORY_DAMAGED, Rule.HISTORY, "its folder cannot be read: " + e));
     }
-    // One alarm for all, because a default retention can apply to thousands of measurements.
+    // Raise one alarm for all pending deletions, because a default retention can apply to thousands
+    // of measurements.
     List<PendingDeletion> pending = history.knownPendingDeletions();
     if (!pending.isEmpty()) {
       String others =

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// Decides how far a [Follower] reads its streams while the store batches its syncs. Reading a
-/// message forces its sync, so a follower normally reads only what is synced already. It reads
-/// further if somebody has requested the messages, or if many are waiting.
+/// Decides how far a [Follower] reads its streams when the store batches its syncs. Reading an
+/// unsynced message forces a sync, so a follower normally reads only messages that are already
+/// synced. It reads further if the messages have been requested, or if many are waiting.
 ///
 /// Owner: the follower's thread. Any thread may call [#request] and [#isBacklogLarge].
 final class ReadSchedule {
@@ -19,7 +19,8 @@ final class ReadSchedule {
   private final Store store;
   private final Clock clock;
   private final Follower.Task task;
-  private final Map<Long, Long> requested = new ConcurrentHashMap<>(); // offsets, by stream
+  // requested end offsets, by stream ID
+  private final Map<Long, Long> requested = new ConcurrentHashMap<>();
   private volatile Supplier<Duration> writeInterval = () -> Duration.ZERO;
   private long nextWriteNanos;
   private boolean isWriteDue;
@@ -31,22 +32,24 @@ final class ReadSchedule {
     nextWriteNanos = clock.nanos();
   }
 
-  /// Makes even synced messages wait, for a sink whose writes cost a sync too.
+  /// Sets the interval between regular writes, which delays even synced messages. This is for a
+  /// sink whose own writes also require a sync.
   void setWriteInterval(Supplier<Duration> interval) {
     writeInterval = interval;
   }
 
-  /// Asks for the messages below an offset to be written now.
+  /// Requests that all messages before the given offset be written immediately.
   void request(StreamState stream, long below) {
     requested.merge(stream.id(), below, Math::max);
   }
 
-  /// All streams become due in the same turn, so that they can share a write.
+  /// Starts a turn of the follower. All streams become due in the same turn, so that they can share
+  /// one write.
   void beginTurn() {
     isWriteDue = clock.nanos() - nextWriteNanos >= 0;
   }
 
-  /// @param offset how far the follower has written the stream
+  /// @param offset the offset up to which the follower has written the stream
   boolean isRequested(StreamState stream, long offset) {
     Long below = requested.get(stream.id());
     if (below != null && below <= offset) {
@@ -55,7 +58,7 @@ final class ReadSchedule {
     return below != null && below > offset;
   }
 
-  /// The offset below which the follower may read now.
+  /// Returns the offset (exclusive) up to which the follower may read now.
   long end(StreamState stream, long offset) {
     if (offset >= stream.next()
         || task.forcesSyncs()
@@ -72,14 +75,14 @@ final class ReadSchedule {
     return end;
   }
 
-  /// Whether a full batch is waiting, or so much that a further delay could lose messages.
+  /// Whether a full batch is waiting, or so much data that a further delay could lose messages.
   boolean isBacklogLarge(StreamState stream, long offset) {
     return stream.next() - offset >= task.batchPoints()
         || waitingBytes(stream, offset)
             >= Math.min(LARGE_BACKLOG_BYTES, store.streams().fairShareBytes() / 4);
   }
 
-  /// The approximate size of the messages from an offset on.
+  /// Estimates the size of the messages from the given offset to the end of the stream.
   static long waitingBytes(StreamState stream, long offset) {
     return stream.bytes() / Math.max(1, stream.next() - stream.first()) * (stream.next() - offset);
   }

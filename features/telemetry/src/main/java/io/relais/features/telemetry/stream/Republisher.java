@@ -24,19 +24,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 
-/// The sink of the rules that republish. For each message, its output and the new offset are one
-/// command. So neither a kill nor a second leader loses or doubles any.
+/// The sink for rules that republish messages. Each message's output and the new offset are stored
+/// by a single command, so neither a killed process nor a second leader can lose or duplicate
+/// output.
 ///
-/// Owner: its follower. Limits: about [#PENDING_BYTES_MAX] are on their way to the store.
+/// Owner: its follower. Limits: at most about [#PENDING_BYTES_MAX] bytes are in flight to the
+/// store.
 final class Republisher implements Sink {
   static final String NAME = "republish";
 
-  /// Its name in streams, which no sink can have.
+  /// The name under which the republisher follows streams. No configured sink can have this name.
   static final String KEY = "$republish";
 
   private static final int PENDING_BYTES_MAX = 1 << 20;
 
-  /// A rule, for as long as this node has seen all of its messages.
+  /// The republishing state of a rule. It stays valid as long as this node sees all of the rule's
+  /// messages without a gap.
   private static final class Run {
     final ActiveRule active;
     final long number;
@@ -61,7 +64,7 @@ final class Republisher implements Sink {
   private final Throttle throttle;
   private long lastRun;
 
-  /// @param rules a live view, by name
+  /// @param rules a live view of the active rules, by name
   Republisher(Store store, Map<String, ActiveRule> rules, Throttle throttle, Clock clock) {
     this.throttle = throttle;
     this.clock = clock;
@@ -172,7 +175,8 @@ final class Republisher implements Sink {
     return messages;
   }
 
-  /// If the store refuses a command, the later ones find the wrong offset, and do nothing.
+  /// Submits the commands and waits for their outcomes. If the store refuses a command, the later
+  /// commands have no effect, because their expected offset does not match.
   private void submit(Run run, List<Command.Republish> commands)
       throws IOException, InterruptedException {
     var outcomes = new Outcome[commands.size()];

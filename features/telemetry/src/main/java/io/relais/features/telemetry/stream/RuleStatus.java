@@ -7,12 +7,12 @@ import java.util.Collection;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// How a rule is doing. The numbers count messages, and are the same on all nodes.
+/// The status of a data rule. The counts are numbers of messages, and are the same on all nodes.
 ///
-/// @param failed could not be read
-/// @param backlog wait for the slowest destination
-/// @param lost were deleted before a destination had them
-/// @param republished were published by the rule
+/// @param failed the messages that could not be read
+/// @param backlog the messages waiting for the slowest destination
+/// @param lost the messages that were deleted before a destination received them
+/// @param republished the messages that the rule has published
 public record RuleStatus(
     Rule rule,
     RuleErrors errors,

@@ -8,10 +8,10 @@ import java.util.SortedMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Notices a rule whose every message begins a series, because a tag is the ID of the message. A
-/// new fleet does that too, but with many clients and topics.
+/// Detects a rule that creates a new series for every message, because one of its tags is a message
+/// ID. A new fleet of devices also creates many series, but from many clients and topics.
 ///
-/// Owner: the follower of the history. Limits: remembers [#MESSAGES] series.
+/// Owner: the history's follower. Limits: remembers at most [#MESSAGES] series.
 final class SeriesGrowth {
   static final int MESSAGES = 100;
 
@@ -27,8 +27,9 @@ final class SeriesGrowth {
     this.isStored = isStored;
   }
 
-  /// @param tags of the first point of a message
-  /// @return what to tell, once for [#MESSAGES] such messages
+  /// @param tags the tags of the message's first point
+  /// @return a warning, at most once per [#MESSAGES] messages that create a series, or null if
+  ///   there is nothing to report
   @Nullable Unreadable see(String topic, @Nullable String client, SortedMap<String, String> tags) {
     if (pause > 0) {
       pause--;
@@ -45,7 +46,8 @@ final class SeriesGrowth {
         isNew && Math.min(topics.size(), clients.size()) <= MESSAGES / 4 && !isStored.test(tags);
     Unreadable notice = grows ? describe(tags) : null;
     pause =
-        grows ? 0 : Math.min(++quietLooks, 20) * MESSAGES; // so a rule that is in order pays little
+        // back off, so that a healthy rule has little overhead
+        grows ? 0 : Math.min(++quietLooks, 20) * MESSAGES;
     repeats = 0;
     recent.clear();
     topics.clear();

@@ -6,14 +6,14 @@ import io.relais.telemetry.LastError;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How a sink is doing, over all its rules.
+/// The status of a sink, summed over all of its rules.
 ///
-/// @param isOnDuty whether this node writes to it
-/// @param received messages
-/// @param written points
-/// @param rejected points
-/// @param backlog messages
-/// @param lost messages
+/// @param isOnDuty whether this node writes to the sink
+/// @param received the number of messages received
+/// @param written the number of points written
+/// @param rejected the number of points rejected
+/// @param backlog the number of messages waiting for the sink
+/// @param lost the number of messages lost
 public record SinkStatus(
     String name,
     String type,

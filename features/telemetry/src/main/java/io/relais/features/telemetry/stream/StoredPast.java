@@ -17,7 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Gives the value alarms what the history knows, after a start or a change of the leader.
+/// Supplies the value alarms with the latest values from the history, after startup or a leader
+/// change.
 record StoredPast(History history) implements ValueAlarms.Past {
   @Override
   public List<Measurement> measurements() throws IOException {

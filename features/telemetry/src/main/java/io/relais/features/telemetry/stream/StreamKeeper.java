@@ -24,18 +24,18 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps the streams of the store in line with the rules, and their backlog within its limits.
+/// Keeps the store's streams consistent with the rules, and keeps their backlog within its limits.
 ///
 /// Owner: the lock of [Telemetry].
 final class StreamKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(StreamKeeper.class);
 
-  /// The backlog may have this size however full the disk is. It is also the limit of a store in
-  /// memory.
+  /// The backlog may always reach this size, however full the disk is. This is also the backlog
+  /// limit of an in-memory store.
   private static final long SMALL_BYTES = 64 << 20;
 
-  /// After a start, sinks get this long before messages expire. The node may have been off for
-  /// weeks.
+  /// The time that sinks have to catch up after startup before messages expire. The node may have
+  /// been down for weeks.
   private static final long GRACE_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
   private static final long LOSS_TOLD_MILLIS = TimeUnit.MINUTES.toMillis(1);
@@ -47,7 +47,7 @@ final class StreamKeeper {
   private final Lane lane;
   private final String self;
   private final long startMillis;
-  private final Map<Long, Loss> losses = new HashMap<>(); // by stream
+  private final Map<Long, Loss> losses = new HashMap<>(); // by stream ID
   private final IdentityHashMap<Rule, String> filters = new IdentityHashMap<>();
   private CountDownLatch answered = new CountDownLatch(0);
 
@@ -58,7 +58,7 @@ final class StreamKeeper {
     this.startMillis = store.logTimeMillis();
   }
 
-  /// The name under which the history of this node follows streams.
+  /// Returns the name under which this node's history follows streams.
   String ownHistory() {
     return historyOf(self);
   }
@@ -77,7 +77,8 @@ final class StreamKeeper {
     return members;
   }
 
-  /// Includes the history of every node, so that a node that is away now misses nothing.
+  /// Returns the names of a rule's followers. They include the history of every node, so that a
+  /// node that is currently offline misses nothing.
   private List<String> followers(Rule rule) {
     Set<String> names = new TreeSet<>(rule.to());
     if (names.remove(Rule.HISTORY)) {
@@ -92,7 +93,8 @@ final class StreamKeeper {
     return List.copyOf(names);
   }
 
-  /// Returns when the store records messages for these rules, unless the cluster has no majority.
+  /// Requests a stream for each rule in the settings. When this method returns, the store is
+  /// recording messages for these rules, unless the cluster has no quorum.
   void want(TelemetrySettings settings) throws InterruptedException {
     if (settings.rules().isEmpty() && store.streams().all().isEmpty() && answered.getCount() == 0) {
       return;
@@ -142,14 +144,14 @@ final class StreamKeeper {
             .toList());
   }
 
-  /// Called several times a second. Submits a command only if there is something to do.
+  /// Called several times per second. Submits a command only if there is something to do.
   void poll(TelemetrySettings settings) {
     List<StreamState> streams = store.streams().all();
     if (answered.getCount() > 0 || streams.isEmpty() && settings.rules().isEmpty()) {
       return;
     }
     if (!settings.rules().stream().allMatch(this::hasFollowers)) {
-      submit(wanted(settings.rules())); // the members have changed
+      submit(wanted(settings.rules())); // the cluster membership has changed
     }
     if (!store.leads()) {
       return;
@@ -179,8 +181,9 @@ final class StreamKeeper {
     return stream != null && followers(rule).equals(stream.wanted().get(self));
   }
 
-  /// The backlog is never larger than the free space, so it gives way before publishers are
-  /// refused.
+  /// Returns the size limit of the backlog: the configured size, capped at the free disk space, so
+  /// that the backlog is trimmed before publishers are refused. The cap is never below
+  /// [#SMALL_BYTES].
   private long bytesMax(TelemetrySettings settings) {
     return Math.min(
         settings.backlogBytes(), Math.max(SMALL_BYTES, store.isDurable() ? store.spareBytes() : 0));
@@ -197,7 +200,8 @@ final class StreamKeeper {
     lane.flush();
   }
 
-  /// The rules whose backlog has reached half of a limit, or has just lost messages.
+  /// Returns a problem for each rule whose backlog has reached half of a limit, or has just lost
+  /// messages.
   List<Trouble> troubles(TelemetrySettings settings) {
     List<StreamState> streams =
         store.streams().all().stream().filter(stream -> !stream.wanted().isEmpty()).toList();

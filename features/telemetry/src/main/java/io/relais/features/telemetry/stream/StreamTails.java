@@ -23,11 +23,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// Reads the newest values from the end of the rules' streams, where messages wait for the next
-/// sync before the history gets them. Reading causes no sync, so a power cut can lose these values:
-/// they may be shown, but must not be stored.
+/// sync before the history receives them. Reading does not trigger a sync, so a power failure can
+/// lose these values: they may be displayed, but must not be stored.
 ///
-/// Owner: its lock, whose holder waits for the store for up to [#TIMEOUT_SECONDS]. Limits: for each
-/// rule, a call reads the newest [#MESSAGES_MAX] messages, and [#VALUES_MAX] values are kept.
+/// Owner: its lock. The thread that holds the lock waits up to [#TIMEOUT_SECONDS] for the store.
+/// Limits: per rule, a call reads the newest [#MESSAGES_MAX] messages, and at most [#VALUES_MAX]
+/// values are kept.
 final class StreamTails {
   private static final int MESSAGES_MAX = 5_000;
   private static final int VALUES_MAX = 10_000;
@@ -36,7 +37,7 @@ final class StreamTails {
 
   private record SeriesField(SortedMap<String, String> tags, String field) {}
 
-  /// @param point has one field
+  /// @param point a point with exactly one field
   private record Value(Point point, long offset) {}
 
   private static final class Tail {
@@ -54,7 +55,7 @@ final class StreamTails {
   private final Store store;
   private final Lane lane;
   private final String historyKey;
-  private final Map<Long, Tail> tails = new HashMap<>(); // by stream
+  private final Map<Long, Tail> tails = new HashMap<>(); // by stream ID
 
   /// @param historyKey the name of this node's history among the followers of a stream
   StreamTails(Store store, String historyKey) {
@@ -63,7 +64,8 @@ final class StreamTails {
     lane = store.lane(Runnable::run);
   }
 
-  /// The newest value of each series and field that the history has not written yet, by rule.
+  /// Returns the newest value of each series and field that the history has not written yet, by
+  /// rule name.
   synchronized Map<String, List<Point>> read(List<ActiveRule> rules) throws IOException {
     tails.entrySet().removeIf(tail -> historyOffset(tail.getKey()) >= tail.getValue().nextOffset);
     Map<Long, CompletableFuture<List<StreamBlock>>> pages = new HashMap<>();
@@ -91,7 +93,8 @@ final class StreamTails {
     return points;
   }
 
-  /// @return the highest number if the history does not follow the stream
+  /// @return the history's offset in the stream, or `Long.MAX_VALUE` if the history does not follow
+  ///   the stream
   private long historyOffset(long streamId) {
     StreamState stream = store.streams().withId(streamId);
     StreamState.Position position = stream == null ? null : stream.followers().get(historyKey);

@@ -43,11 +43,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The telemetry of a node. Each rule has a stream in the store, and each sink has a [Follower].
-/// Every node of a cluster writes its own history, and [HistoryRepair] fills its gaps. The leader
-/// writes to the other sinks, republishes, and watches the values. Without rules, nothing runs.
+/// Runs the data rules and sinks of a node. Each rule has a stream in the store, and each sink has
+/// a [Follower]. Every node of a cluster writes its own history, and [HistoryRepair] fills gaps in
+/// that history. Only the leader writes to the other sinks, republishes messages and evaluates
+/// value alarms. If there are no rules, nothing runs.
 ///
-/// Owner: its lock for changes. Any thread may ask.
+/// Owner: its lock guards changes. Query methods may be called from any thread.
 public final class Telemetry implements AutoCloseable {
 
   private static final int BATCH_POINTS = 20_000;
@@ -60,7 +61,8 @@ public final class Telemetry implements AutoCloseable {
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration UNUSED_POLL = Duration.ofSeconds(2);
 
-  /// Unless somebody reads the history, it commits once in this many sync intervals of the store.
+  /// Unless it is being read, the history commits only once per this many sync intervals of the
+  /// store.
   private static final int SYNCS_PER_COMMIT = 6;
 
   private record Running(NamedSink settings, Follower follower) {}
@@ -87,11 +89,11 @@ public final class Telemetry implements AutoCloseable {
   private boolean hasBegun;
   private boolean isLooking;
 
-  /// Nothing runs before the first [#change]. Until then, the streams of the last run keep
-  /// recording.
+  /// Nothing runs before the first call to [#change]. Until then, the streams from the previous run
+  /// keep recording.
   ///
-  /// @param store has been started
-  /// @param folder for the history; null: it stays in memory
+  /// @param store the store, which must already be started
+  /// @param folder the folder for the history, or null to keep the history in memory
   /// @param heapBytes how much of the heap the node may use
   public Telemetry(
       Store store, @Nullable Path folder, long heapBytes, TelemetrySettings settings, Clock clock) {
@@ -146,8 +148,8 @@ public final class Telemetry implements AutoCloseable {
             clock);
   }
 
-  /// When this returns, the store records messages for the rules. Sinks and rules that have not
-  /// changed continue undisturbed.
+  /// Applies new settings. When this method returns, the store is recording messages for the rules.
+  /// Unchanged sinks and rules are not interrupted.
   public synchronized void change(TelemetrySettings next) {
     if (!(hasBegun && next.equals(settings)) && !checks.isStopped()) {
       flushChangedRules(next);
@@ -248,7 +250,7 @@ public final class Telemetry implements AutoCloseable {
         : BATCH_TIME.multipliedBy(1 + rules.size() / 500);
   }
 
-  // ---- messages that wait to save syncs
+  // ---- messages that are delayed to reduce syncs
 
   private Duration commitInterval() {
     return Collections.min(
@@ -256,24 +258,24 @@ public final class Telemetry implements AutoCloseable {
             store.syncDelay().multipliedBy(SYNCS_PER_COMMIT), settings.backlogAge().dividedBy(4)));
   }
 
-  /// For how long the value alarms have not seen the newest messages of a rule.
+  /// Returns how far the value alarms lag behind the newest messages of a rule.
   private long alarmLagMillis(String rule) {
     Duration delay = store.syncDelay();
     long lagMax = delay.isZero() ? 0 : delay.plus(BATCH_TIME.multipliedBy(2)).toMillis();
     return Math.clamp(clock.millis() - alarmFollower.upToMillis(rule), 0, lagMax);
   }
 
-  /// Brings the history up to date for a query, and waits for that for a short time.
+  /// Brings the history up to date for a query, and waits briefly for the write to finish.
   ///
   /// @param isChosen selects measurements by name
-  /// @param includesUnsynced false for a reader that polls all day, so that it causes no further
-  ///   syncs of the store
+  /// @param includesUnsynced whether to write unsynced messages too. A reader that polls
+  ///   continuously passes false, so that it causes no extra syncs of the store
   public void flushHistory(Predicate<String> isChosen, boolean includesUnsynced) {
     flush(List.of(historyFollower), isChosen, includesUnsynced);
   }
 
-  /// The newest values that wait for a sync or a commit of the history, by rule. Reading them
-  /// causes neither.
+  /// Returns the newest values that are still waiting for a sync or a history commit, by rule name.
+  /// Reading them triggers neither a sync nor a commit.
   ///
   /// @param isChosen selects rules by name
   public Map<String, List<Point>> unwrittenPoints(Predicate<String> isChosen) throws IOException {
@@ -285,12 +287,13 @@ public final class Telemetry implements AutoCloseable {
                 .toList());
   }
 
-  /// Brings the history, the sinks and the value alarms up to date for some rules.
+  /// Brings the history, the sinks and the value alarms up to date for the selected rules.
   public void flushAll(Predicate<String> isChosen) {
     flush(followers(), isChosen, true);
   }
 
-  /// Waiting messages belong to the rules as they were when the messages arrived.
+  /// Flushes the rules that are about to change, because waiting messages must be processed by the
+  /// rule that was in effect when they arrived.
   private void flushChangedRules(TelemetrySettings next) {
     Set<Rule> nextRules = Set.copyOf(next.rules());
     flushAll(
@@ -321,14 +324,14 @@ public final class Telemetry implements AutoCloseable {
 
   // ---- for operators
 
-  /// By name.
+  /// Returns the status of each rule, sorted by name.
   public List<RuleStatus> rules() {
     return rules.values().stream()
         .map(active -> RuleStatus.of(active, store.streams().get(active.rule().name())))
         .toList();
   }
 
-  /// How often a limit has cost something.
+  /// Returns how often each limit has been hit.
   public List<LimitCount> limits() {
     List<LimitCount> all = new ArrayList<>();
     all.add(
@@ -360,7 +363,7 @@ public final class Telemetry implements AutoCloseable {
     return all;
   }
 
-  /// The history, then the others by name.
+  /// Returns the status of the history, followed by the other sinks sorted by name.
   public List<SinkStatus> sinks() {
     List<SinkStatus> all = new ArrayList<>();
     all.add(SinkStatus.of(historyFollower, Rule.HISTORY, historyAddress, store.streams()));
@@ -374,8 +377,8 @@ public final class Telemetry implements AutoCloseable {
 
   /// Checks whether a sink can be reached.
   ///
-  /// @return what has answered; null: there is no such sink
-  /// @throws IOException with what is wrong
+  /// @return a description of the server that responded, or null if there is no such sink
+  /// @throws IOException if the check fails. The message describes the problem
   public @Nullable String test(String sink) throws IOException, InterruptedException {
     if (sink.equals(Rule.HISTORY)) {
       String problem = historyFollower.problem();
@@ -408,8 +411,8 @@ public final class Telemetry implements AutoCloseable {
     return settings;
   }
 
-  /// @param replaces needs [#canCorrect]
-  /// @return null if no rule of this name writes to the history
+  /// @param replaces whether imported values replace existing values, which requires [#canCorrect]
+  /// @return null if no rule with this name writes to the history
   public @Nullable Import importTo(String rule, boolean replaces) {
     ActiveRule active = rules.get(rule);
     return active == null || !active.rule().to().contains(Rule.HISTORY)
@@ -417,12 +420,12 @@ public final class Telemetry implements AutoCloseable {
         : new Import(active.rule(), history, feedOf(rule), replaces, clock);
   }
 
-  /// Whether databases can get points. In a cluster, that needs a finalized upgrade.
+  /// Whether points can be written to databases. In a cluster, this requires a finalized upgrade.
   public boolean hasDatabases() {
     return store.format() >= ClusterFormats.SIXTH;
   }
 
-  /// Stores line protocol in a database. See [DatabaseWrite#run].
+  /// Writes line protocol data to a database. See [DatabaseWrite#run].
   ///
   /// @param unitNanos the precision of the timestamps
   public WriteResult write(String database, InputStream lines, long unitNanos)
@@ -458,12 +461,13 @@ public final class Telemetry implements AutoCloseable {
     return history.queries();
   }
 
-  /// Lets a backup read the files of the history. New points wait meanwhile.
+  /// Lets a backup read the history's files. New points wait until it has finished.
   public void lendHistory(Backup.Reader to) throws IOException {
     history.lend(to);
   }
 
-  /// The history has the messages that arrived before this time.
+  /// Returns the time up to which the history is complete: it has all of the measurement's messages
+  /// that arrived earlier.
   public Instant upTo(String measurement) {
     long known = historyFollower.upToMillis(measurement);
     if (known != 0) {
@@ -478,9 +482,9 @@ public final class Telemetry implements AutoCloseable {
     return clock.instant().minusMillis(store.logTimeMillis() - stream.oldestMillis());
   }
 
-  /// Deletes series from the history of this node, and ends their alarms.
+  /// Deletes series from this node's history, and clears their alarms.
   ///
-  /// @return how many there were
+  /// @return the number of deleted series
   public int delete(String measurement, TagFilter tags) throws IOException {
     flushAll(measurement::equalsIgnoreCase);
     alarms.forget(measurement, tags);
@@ -497,12 +501,14 @@ public final class Telemetry implements AutoCloseable {
     return store.isShared() && canCorrect() && ruleOf(measurement) != null;
   }
 
-  /// Deletes values, including those of messages that the history has yet to write. Without a rule,
-  /// there is no stream that could bring this to other nodes. Needs [#canCorrect].
+  /// Deletes values, including the values of messages that the history has not written yet. If the
+  /// measurement has no rule, there is no stream that could carry the deletion to other nodes.
+  /// Requires [#canCorrect].
   public void delete(String measurement, Deletion deletion)
       throws IOException, InterruptedException {
     String rule = ruleOf(measurement);
-    // On a full disk the history takes nothing from its streams, but a deletion can make room.
+    // When the disk is full, the history does not read its streams, but a direct deletion can free
+    // space.
     if (rule == null || (!store.isShared() && historyFollower.problem() != null)) {
       requireNonNull(history.corrections()).delete(measurement, deletion);
       return;
@@ -528,8 +534,8 @@ public final class Telemetry implements AutoCloseable {
         .orElse(null);
   }
 
-  /// What should have an alarm now. Only one caller may ask, because a short excursion of a value
-  /// is told only once.
+  /// Returns the problems that should currently have an alarm. There must be only one caller,
+  /// because a value that briefly crosses a threshold is reported only once.
   public List<Trouble> troubles() {
     List<Trouble> found = new ArrayList<>(backlogs);
     for (Follower follower : followers()) {
@@ -547,12 +553,12 @@ public final class Telemetry implements AutoCloseable {
     return found;
   }
 
-  /// Whether the values of an earlier alarm are known to be in order.
+  /// Whether the values that raised an earlier alarm are known to be back to normal.
   public boolean isNormal(Trouble.Origin origin) {
     return alarms.isNormal(origin);
   }
 
-  /// Ends the alarms of these series, and resumes those of all others.
+  /// Ends the alarms of the given series, and resumes the alarms of all other series.
   public void setEnded(EndedSeries series) {
     alarms.setEnded(series);
   }
@@ -569,8 +575,8 @@ public final class Telemetry implements AutoCloseable {
         .toList();
   }
 
-  /// Call this before the store is closed. Messages that were not written yet wait there for the
-  /// next start.
+  /// Must be called before the store is closed. Unwritten messages stay in the store until the next
+  /// startup.
   @Override
   public synchronized void close() {
     checks.stop();
@@ -585,7 +591,7 @@ public final class Telemetry implements AutoCloseable {
     }
   }
 
-  /// No sink starts from now on. Their backlogs stay.
+  /// Prevents sinks from starting from now on. Their backlogs are kept.
   public void holdSinks() {
     holdsSinks = true;
   }

@@ -5,14 +5,15 @@ import io.relais.node.feature.AlarmKind;
 import io.relais.node.feature.Meters;
 import java.util.List;
 
-/// The kinds of alarms and the metrics of rules and sinks.
+/// The alarm kinds and metrics of rules and sinks.
 public final class TelemetryHealth {
   public static final AlarmKind SINK_FAILING = AlarmKind.outage("sink-failing");
   static final AlarmKind POINTS_REJECTED = AlarmKind.warning("points-rejected");
   static final AlarmKind BACKLOG_HIGH = AlarmKind.critical("backlog-high");
   static final AlarmKind HISTORY_DAMAGED = AlarmKind.critical("history-damaged");
 
-  /// The history counts again after it was reopened, and the alarm must not end meanwhile.
+  /// The history recounts its pending deletions after it is reopened, and the alarm must not clear
+  /// during that time.
   static final AlarmKind DELETION_PENDING =
       AlarmKind.warning("history-deletion-pending").after(1, 3);
 

@@ -12,12 +12,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The section `telemetry` of the configuration.
+/// The `telemetry` section of the configuration.
 ///
-/// @param backlogBytes how much may wait in all streams together
+/// @param backlogBytes the maximum total size of the waiting messages in all streams
 /// @param backlogAge how long a message may wait
-/// @param deviceRules the names of those rules that have one device each
-/// @param sinkTags the tags that sinks get with each point, by rule
+/// @param deviceRules the names of the rules that each cover a single device
+/// @param sinkTags the tags that are added to each point sent to a sink, by rule name
 public record TelemetrySettings(
     List<Rule> rules,
     List<NamedSink> sinks,
@@ -30,13 +30,15 @@ public record TelemetrySettings(
     Map<String, Map<String, String>> sinkTags) {
   /// A configured sink.
   ///
-  /// @param type as in the configuration
-  /// @param batchPoints a batch ends with the message that reaches this number
-  /// @param batchTime how long a smaller batch waits for more
+  /// @param type the sink type as written in the configuration
+  /// @param batchPoints the batch size in points. A batch ends with the message that reaches this
+  ///   number
+  /// @param batchTime how long an incomplete batch waits for more points
   public record NamedSink(
       String name, String type, Sink.Settings destination, int batchPoints, Duration batchTime) {}
 
-  /// With those rules of devices whose names are free.
+  /// Returns a copy with the given sink tags and device rules. A device rule is skipped if an
+  /// existing rule has the same name.
   public TelemetrySettings with(List<Rule> ofDevices, Map<String, Map<String, String>> tags) {
     Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     rules.forEach(rule -> taken.add(rule.name()));

@@ -35,13 +35,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Watches the points of rules for values beyond a threshold, and for series that fall silent. It
-/// is a sink of its own, so it also works while the others fail. After a start, it takes the latest
-/// values from the history.
+/// Watches the points of rules for values beyond a threshold, and for series that stop reporting.
+/// It is a separate sink, so it keeps working while other sinks fail. After startup, it loads the
+/// latest values from the history.
 ///
-/// Owner: its lock. Limits: [#HEAP_BYTES_MAX] for the series that it watches. Up to [#LISTED_MAX]
-/// series of a condition have an alarm of their own, and one more alarm counts the rest. Beyond
-/// [#ALL_LISTED_MAX] in all, only the first series of a condition gets one.
+/// Owner: its lock. Limits: the watched series use at most [#HEAP_BYTES_MAX]. Per condition, up to
+/// [#LISTED_MAX] series get their own alarm, and one additional alarm counts the rest. Once
+/// [#ALL_LISTED_MAX] series have an alarm in total, only the first series of each condition gets
+/// its own alarm.
 final class ValueAlarms implements Sink {
   static final String NAME = "alarms";
   private static final long HEAP_BYTES_MAX = 48 << 20;
@@ -50,12 +51,12 @@ final class ValueAlarms implements Sink {
   private static final long FORGOTTEN_MILLIS = TimeUnit.DAYS.toMillis(30);
   private static final long NEVER = Long.MAX_VALUE;
 
-  /// After a start, devices get this long to connect again before their silence counts.
+  /// The time that devices have to reconnect after startup before their silence raises an alarm.
   private static final long GRACE_MILLIS = 60_000;
 
-  /// In a database, a point that is further ahead of its arrival is a forecast, or comes from a
-  /// wrong clock. It is judged only if its series has had no current point for
-  /// [#FORECAST_IGNORED_MILLIS].
+  /// In a database, a point whose timestamp is more than this far ahead of its arrival is a
+  /// forecast, or comes from a wrong clock. Such a point is evaluated only if its series has had no
+  /// current point for [#FORECAST_IGNORED_MILLIS].
   private static final long FUTURE_MILLIS = 60_000;
 
   private static final long FORECAST_IGNORED_MILLIS = TimeUnit.DAYS.toMillis(1);
@@ -63,7 +64,8 @@ final class ValueAlarms implements Sink {
   interface Past {
     List<Measurement> measurements() throws IOException;
 
-    /// For each number whose latest value is after a time, its last value up to that time.
+    /// For each numeric field whose latest value is later than `futureNanos`, returns the last
+    /// value up to that time.
     default List<Point> hiddenByForecasts(Measurement database, long futureNanos)
         throws IOException {
       return List.of();
@@ -84,17 +86,17 @@ final class ValueAlarms implements Sink {
     }
   }
 
-  /// One series under one condition.
+  /// The state of one series for one condition.
   private static final class Watched {
     long seenMillis;
-    long arrivalMillis; // of its newest point, in calendar time
+    long arrivalMillis; // when its newest point arrived, in calendar time
     long pointNanos;
     long currentPointMillis; // the time of its newest point that was not in the future
     boolean hasFutureValue;
-    double value; // the last one beyond a threshold
+    double value; // the last value that was beyond a threshold
     long beyondSinceMillis = NEVER;
-    boolean isUntold; // it met the condition, perhaps only between two looks
-    boolean isListed; // it has an alarm, which no other series can take away
+    boolean isUntold; // the condition was met since the last check, perhaps only briefly
+    boolean isListed; // the series has its own alarm, which no other series can displace
   }
 
   private static final class Watch {
@@ -116,8 +118,9 @@ final class ValueAlarms implements Sink {
   private EndedSeries ended = new EndedSeries(List.of());
   private long heapBytes;
 
-  /// @param lagMillis for how long the newest messages of a rule have been waiting for a sync.
-  ///   Conditions are judged as of that much earlier, so that the wait does not look like silence
+  /// @param lagMillis returns how long the newest messages of a rule have been waiting for a sync.
+  ///   Conditions are evaluated as of that much earlier, so that the delay is not mistaken for
+  ///   silence
   ValueAlarms(Past past, LongSupplier steadyMillis, ToLongFunction<String> lagMillis, Clock clock) {
     this.lagMillis = lagMillis;
     this.clock = clock;
@@ -125,7 +128,8 @@ final class ValueAlarms implements Sink {
     this.steadyMillis = steadyMillis;
   }
 
-  /// A condition keeps what it knows, unless it or the filter of its rule has changed.
+  /// Sets the rules to watch. A condition keeps its state unless the condition or its rule's filter
+  /// has changed.
   synchronized void watch(List<Rule> rules) {
     List<Key> keys =
         rules.stream()
@@ -140,7 +144,7 @@ final class ValueAlarms implements Sink {
         key -> watches.computeIfAbsent(key, unused -> new Watch(steadyMillis.getAsLong())));
   }
 
-  /// Replaces the series whose devices were removed.
+  /// Replaces the set of series whose devices were removed.
   synchronized void setEnded(EndedSeries next) {
     ended = next;
   }
@@ -177,7 +181,7 @@ final class ValueAlarms implements Sink {
     for (Key key : keys) {
       Watch watch = watches.get(key);
       if (watch == null) {
-        continue; // the condition was removed meanwhile
+        continue; // the condition was removed in the meantime
       }
       for (Measurement measurement : measurements) {
         if (measurement.name().equalsIgnoreCase(key.rule)) {
@@ -227,12 +231,12 @@ final class ValueAlarms implements Sink {
     }
   }
 
-  /// The time up to which the messages of a condition's rule have been seen.
+  /// Returns the time up to which the messages of a condition's rule have been processed.
   private long seenUpToMillis(Key key) {
     return steadyMillis.getAsLong() - lagMillis.applyAsLong(key.rule);
   }
 
-  /// @param latestMillis the latest time that the point can really have
+  /// @param latestMillis the latest plausible timestamp of the point
   private void see(
       Key rule, Watch watch, Point point, long latestMillis, long arrivalMillis, long now) {
     Rule.Condition condition = rule.condition;
@@ -244,7 +248,7 @@ final class ValueAlarms implements Sink {
     Watched series = watch.series.get(key);
     if (series == null) {
       if (heapBytes >= HEAP_BYTES_MAX) {
-        return; // see #troubles
+        return; // reported by #troubles
       }
       heapBytes += heapBytes(key);
       series = new Watched();
@@ -254,15 +258,15 @@ final class ValueAlarms implements Sink {
     if (field.text() != null
         && series.pointNanos != 0
         && (condition.field() != null || field.name().equals("value"))) {
-      return; // a probe that sends an error in place of its number is silent
+      return; // a sensor that sends an error string instead of its number counts as silent
     }
     series.seenMillis = Math.max(series.seenMillis, now);
     series.arrivalMillis = Math.max(series.arrivalMillis, arrivalMillis);
     if (rule.isOfDatabase() && field.text() == null && isForecast(series, point, latestMillis)) {
       return;
     }
-    // A late point says nothing about the present. One from the future must not make all others
-    // late.
+    // Ignore late points, which say nothing about the current state. Cap a future timestamp, so
+    // that it does not make all other points look late.
     if (field.text() != null || point.timeNanos() < series.pointNanos) {
       return;
     }
@@ -277,7 +281,8 @@ final class ValueAlarms implements Sink {
     }
   }
 
-  /// Also forgets a forecast that was judged, once a current point arrives.
+  /// Whether the point is a forecast that must be ignored. When a current point arrives, this
+  /// method also resets any state that came from an evaluated forecast.
   private static boolean isForecast(Watched series, Point point, long latestMillis) {
     long pointMillis = TimeUnit.NANOSECONDS.toMillis(point.timeNanos());
     if (pointMillis > latestMillis + FUTURE_MILLIS) {
@@ -297,7 +302,8 @@ final class ValueAlarms implements Sink {
     return false;
   }
 
-  /// Whether an alarm is raised, and the value has not returned by the hysteresis.
+  /// Whether an alarm is raised and stays raised, because the value has not moved back past the
+  /// threshold by the hysteresis.
   private static boolean isHeld(Rule.Condition condition, Watched series, double value, long now) {
     if (condition.hysteresis() == null
         || series.beyondSinceMillis > now - condition.duration().toMillis()) {
@@ -308,7 +314,7 @@ final class ValueAlarms implements Sink {
         : value < sum(requireNonNull(condition.below()), condition.hysteresis());
   }
 
-  /// In decimal, so that 0.3 - 0.1 is 0.2.
+  /// Adds in decimal arithmetic, so that 0.3 - 0.1 is exactly 0.2.
   private static double sum(double a, double b) {
     return BigDecimal.valueOf(a).add(BigDecimal.valueOf(b)).doubleValue();
   }
@@ -340,7 +346,7 @@ final class ValueAlarms implements Sink {
         });
   }
 
-  /// The conditions that are met now, or were met since the last call.
+  /// Returns a problem for each condition that is met now, or was met since the last call.
   synchronized List<Trouble> troubles() {
     List<Trouble> found = new ArrayList<>();
     heapBytes = 0;
@@ -360,8 +366,8 @@ final class ValueAlarms implements Sink {
     return found;
   }
 
-  /// Whether the values are known to be in order. A missing alarm does not prove that, because it
-  /// takes its time to come again after a start.
+  /// Whether the values are known to be normal. The absence of an alarm does not prove this,
+  /// because after startup it takes time for an alarm to be raised again.
   synchronized boolean isNormal(Trouble.Origin origin) {
     for (Map.Entry<Key, Watch> entry : watches.entrySet()) {
       if (entry.getKey().origin(origin.tags()).equals(origin)) {
@@ -398,7 +404,7 @@ final class ValueAlarms implements Sink {
     return false;
   }
 
-  /// @param series null: none of its points is known
+  /// @param series the state of the series, or null if none of its points is known
   private boolean hasEnded(Key key, Map<String, String> tags, @Nullable Watched series) {
     long endedMillis = ended.endedMillis(key.rule, key.condition, tags);
     return series == null
@@ -406,7 +412,7 @@ final class ValueAlarms implements Sink {
         : endedMillis >= series.arrivalMillis;
   }
 
-  /// The series that meet a condition.
+  /// Returns the series that meet a condition.
   private Map<String, Watched> meeting(Key key, Watch watch, long now) {
     long limit = key.limitMillis();
     watch.series.values().removeIf(series -> now - series.seenMillis - FORGOTTEN_MILLIS > limit);
@@ -520,7 +526,7 @@ final class ValueAlarms implements Sink {
     return new BigDecimal(value).round(new MathContext(7)).stripTrailingZeros().toPlainString();
   }
 
-  /// Like `1h30m`.
+  /// Formats a duration, for example as `1h30m`.
   private static String time(long millis) {
     return Duration.ofSeconds(millis / 1_000).toString().substring(2).toLowerCase(Locale.ROOT);
   }

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What has happened to the lines of one write.
+/// The outcome of the lines in one write request.
 ///
-/// Owner: the thread of the request. Limits: quotes [#INVALID_LINES_MAX] lines.
+/// Owner: the request's thread. Limits: quotes at most [#INVALID_LINES_MAX] invalid lines.
 public final class WriteResult {
   private static final int INVALID_LINES_MAX = 100;
 
@@ -26,16 +26,17 @@ public final class WriteResult {
     }
   }
 
-  /// For a valid line that the database does not accept.
+  /// Records a valid line that the database does not accept.
   void onDropped(String reason) {
     if (dropped++ == 0) {
       dropReason = reason;
     }
   }
 
-  /// Telegraf and other clients look for the phrases of InfluxDB in this text.
+  /// Returns the error message. Telegraf and other clients search it for the phrases that InfluxDB
+  /// uses.
   ///
-  /// @return null if all lines are stored
+  /// @return null if all lines were stored
   public @Nullable String error() {
     List<String> reasons = new ArrayList<>(invalidLines);
     if (invalid > invalidLines.size()) {

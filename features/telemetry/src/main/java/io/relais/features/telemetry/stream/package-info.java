@@ -1,4 +1,4 @@
-/// The streams of data rules, and their followers: sinks, republishing and alarms on values.
+/// The streams of data rules, and their followers: sinks, republishing and value alarms.
 @NullMarked
 package io.relais.features.telemetry.stream;
 

@@ -26,7 +26,8 @@ class DatabaseFileTest {
   @TempDir Path folder;
   private final List<Point> points = new ArrayList<>();
 
-  /// Has no room for the field `extra`.
+  /// A check that refuses every point with the field `extra`, as if the limit on fields had been
+  /// reached.
   private static final class Limits implements WriteCheck {
     @Override
     public @Nullable String check(Point point) {

@@ -32,7 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Reads each file of `imports.txt` in the ways in which people save it.
+/// Imports each sample file in `imports.txt` with several encodings and line endings, and also
+/// compressed with gzip.
 class FilePointsTest {
   @TempDir Path folder;
 

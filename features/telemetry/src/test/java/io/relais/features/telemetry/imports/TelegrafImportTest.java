@@ -27,7 +27,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Compares what Telegraf has stored of a message with what the rule makes of the message itself.
+/// Tests that importing the rows that Telegraf stored for a message gives the same points as
+/// reading the original message with the rule.
 class TelegrafImportTest {
   private static final long NANOS = 1_772_366_400_000_000_000L;
   private static final String TASMOTA = "{'filter': 'tele/{device}/SENSOR'}";

@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// Covers what `InfluxOracleTest` cannot compare: limits, shortcuts and the intended differences.
+/// Covers what `InfluxOracleTest` cannot compare: limits, fast paths and the intended differences
+/// from InfluxDB.
 class LineParserTest {
   private final SeriesKeyCache keys = new SeriesKeyCache(1 << 20);
 

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 
-/// The samples of `payloads.jsonl` are written after the public formats of real devices. Their
-/// right rows are model-labelled.
+/// Tests rule proposals with the samples in `payloads.jsonl`, which follow the public formats of
+/// real devices. The expected rows are model-labelled.
 class ProposalSamplesTest {
   static Stream<Named<JsonNode>> samples() throws IOException {
     return Files.readAllLines(Path.of("src/test/resources/payloads.jsonl")).stream()
@@ -48,7 +48,7 @@ class ProposalSamplesTest {
             .toList();
     var questions = new Questions(Map.of());
     Rule rule = RuleProposal.of(messages, "", null, List.of(), new NoLibraries(), questions);
-    if (sample.has("question")) { // whose guess is wrong
+    if (sample.has("question")) { // the proposal guesses the wrong answer to this question
       String id = sample.get("question").asString();
       assertThat(questions.asked()).map(ProposedRule.Question::id).contains(id);
       boolean guess =

@@ -104,8 +104,8 @@ class RandomBatchesTest {
     return batches;
   }
 
-  /// One way to write batches. They are grouped by device and by time, in either order, and each
-  /// grouping is an array or an object.
+  /// One random structure for writing batches. The readings are grouped by device and by time, in
+  /// either order, and each grouping is an array or an object.
   private final class Structure {
     final boolean hasDevicesOutside = random.nextInt(4) > 0;
     private final boolean hasDeviceKeys = random.nextBoolean();

@@ -36,11 +36,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Writes to a store in memory, whose stream no history reads.
+/// Tests database writes against an in-memory store. No history reads the store's stream.
 class DatabaseWriteTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
-  /// Each reading takes a second, so every wait times out at once.
+  /// A clock that advances by one second on every call of `nanos()`, so that every wait times out
+  /// immediately.
   private final Clock clock =
       new Clock() {
         private final AtomicLong seconds = new AtomicLong();
@@ -72,7 +73,8 @@ class DatabaseWriteTest {
           method -> method.equals("checkWrite") ? new Limits() : (Object) 3_600_000L);
   private final HistoryFeed feed;
 
-  /// The measurement `new` adds a series, and `full` is beyond a limit.
+  /// A fake check, for which the measurement `new` adds a series and the measurement `full` exceeds
+  /// a limit.
   private final class Limits implements WriteCheck {
     private boolean hasGrown;
 

@@ -32,7 +32,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// The test takes the steps of a follower, over a store in memory. Each message is a number.
+/// Tests a [Follower] on an in-memory store by calling its steps directly. The topic of each
+/// message is a number.
 class FollowerTest {
   private final ManualClock clock = new ManualClock();
   private final Store store =
@@ -107,7 +108,7 @@ class FollowerTest {
     store.close();
   }
 
-  /// Creates the stream, and returns when all earlier commands are applied.
+  /// Creates the stream if necessary, and waits until all earlier commands have been applied.
   private void awaitStore() {
     var outcome = new CompletableFuture<Outcome>();
     lane.submit(

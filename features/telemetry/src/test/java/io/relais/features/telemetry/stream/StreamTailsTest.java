@@ -62,7 +62,7 @@ class StreamTailsTest {
     store.close();
   }
 
-  /// Like a QoS 0 publish, this causes no sync.
+  /// Applies a command without causing a sync, as a QoS 0 publish does.
   private void apply(Command command) {
     var outcome = new CompletableFuture<Outcome>();
     lane.submitLater(command, outcome::complete);

@@ -62,7 +62,7 @@ class ValueAlarmsTest {
 
     send("b", 8, now);
     send("b", 9, now);
-    send("a", 1, now - 60 * MINUTE); // late
+    send("a", 1, now - 60 * MINUTE); // a late point, which must be ignored
 
     assertThat(after(1)).containsExactly("fridge/check id:a: t is 9, above 8 for 5m");
     send("a", 7, now);
@@ -168,7 +168,7 @@ class ValueAlarmsTest {
   void a_peak_between_two_looks_is_told_once() {
     watch(8.0, Duration.ZERO, null);
 
-    send("a", 1, now + 600 * MINUTE); // a wrong clock
+    send("a", 1, now + 600 * MINUTE); // a point from a device whose clock is wrong
     send("a", 12.5, now);
     send("a", 1, now);
 

@@ -20,18 +20,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A connection to DuckDB. SQL can reach no other files than those in the allowed folders, and
-/// cannot change settings.
+/// A connection to DuckDB. SQL statements can access only files in the allowed folders, and cannot
+/// change settings.
 ///
 /// Owner: one thread at a time. Any thread may call [#another] and [#cancel].
 public final class Database implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
 
-  /// The format of DuckDB's files. A newer library would otherwise write its own, which earlier
-  /// versions of Relais and other DuckDB clients cannot read.
+  /// The format version of the DuckDB files. It is pinned because a newer library would otherwise
+  /// write its own format, which earlier versions of Relais and other DuckDB clients cannot read.
   public static final String STORAGE_VERSION = "v2.0.0";
 
-  /// Each column that is being written holds a block. The default of 256 KiB allows too few.
+  /// The block size. Each column that is being written holds a block in memory, so the default of
+  /// 256 KiB would allow too few columns.
   public static final int BLOCK_BYTES = 32 << 10;
 
   private static final Pattern UNPACKED = Pattern.compile("/.*/libduckdb_java\\d+\\.so$");
@@ -48,7 +49,7 @@ public final class Database implements AutoCloseable {
     T read(ResultSet rows) throws SQLException;
   }
 
-  /// How many rows [#delete] has removed since the owner has reset this.
+  /// The number of rows that [#delete] has removed since the owner last reset this field.
   public long deletedRows;
 
   private final DuckDBConnection connection;
@@ -59,8 +60,8 @@ public final class Database implements AutoCloseable {
     this.connection = (DuckDBConnection) connection;
   }
 
-  /// @param file null: everything stays in memory
-  /// @param folders those that SQL can reach
+  /// @param file the database file, or null to keep everything in memory
+  /// @param folders the folders that SQL statements may access
   public static Database open(@Nullable Path file, List<Path> folders, long memoryBytes)
       throws SQLException {
     return open(file, folders, memoryBytes, new Properties());
@@ -77,7 +78,7 @@ public final class Database implements AutoCloseable {
       throws SQLException {
     options.setProperty("storage_compatibility_version", STORAGE_VERSION);
     options.setProperty("threads", "1"); // each statement runs on the thread of its caller
-    // DuckDB 2.0 can deadlock with its own threads for files when an export is cancelled.
+    // DuckDB 2.0 can deadlock with its own file I/O threads when an export is cancelled.
     options.setProperty("async_threads", "0");
     options.setProperty("memory_limit", memoryBytes + "B");
     options.setProperty("default_block_size", Integer.toString(BLOCK_BYTES));
@@ -112,8 +113,9 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /// Without the launcher, the driver unpacks 70 MB into the temporary folder, and a kill would
-  /// leave them there. Linux keeps a loaded library after its file is deleted.
+  /// Deletes the driver's temporary copy of the native library. Unless Relais is started by its
+  /// launcher, the driver unpacks 70 MB into the temporary folder, where they would remain if the
+  /// process is killed. On Linux, a loaded library stays usable after its file is deleted.
   private static void deleteUnpackedLibrary() {
     try {
       for (String line : Files.readAllLines(Path.of("/proc/self/maps"))) {
@@ -127,12 +129,13 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /// Another connection to the same database.
+  /// Opens another connection to the same database.
   public Database another() throws SQLException {
     return new Database(connection.duplicate());
   }
 
-  /// BEGIN must be a statement. With `setAutoCommit(false)`, appenders would commit by themselves.
+  /// Runs the work in a transaction. It uses an explicit BEGIN statement, because with
+  /// `setAutoCommit(false)`, appenders would commit on their own.
   public void inTransaction(Work work) throws SQLException {
     run("BEGIN TRANSACTION");
     work.run(); // after a failure, the owner closes the connection, which rolls back
@@ -168,15 +171,16 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /// The first column of the first row.
+  /// Returns the first column of the first row as a number.
   ///
-  /// @param defaultValue for a result without rows, or for NULL
+  /// @param defaultValue the value to return if there are no rows or the column is NULL
   public long number(String sql, long defaultValue) throws SQLException {
     return read(
         sql, rows -> rows.next() && rows.getObject(1) != null ? rows.getLong(1) : defaultValue);
   }
 
-  /// A statement without values is not prepared, because DuckDB would then plan it twice.
+  /// Executes a statement. A statement without parameters is not prepared, because DuckDB would
+  /// then plan it twice.
   private Statement execute(String sql, Object... values) throws SQLException {
     Statement statement =
         values.length == 0 ? connection.createStatement() : connection.prepareStatement(sql);
@@ -198,12 +202,12 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /// @param table in the schema `relais`
+  /// @param table the name of a table in the `relais` schema
   public DuckDBAppender appender(String table) throws SQLException {
     return connection.createAppender("relais", table);
   }
 
-  /// Ends the statement that is running, if there is one.
+  /// Cancels the running statement, if there is one.
   public void cancel() {
     isCancelled = true;
     Statement statement = running;
@@ -230,7 +234,7 @@ public final class Database implements AutoCloseable {
     }
   }
 
-  /// The message of DuckDB, without its copy of the statement and its stack trace.
+  /// Returns DuckDB's error message, without the copy of the statement and the stack trace.
   public static String problem(Exception e) {
     String message =
         String.valueOf(e.getMessage())

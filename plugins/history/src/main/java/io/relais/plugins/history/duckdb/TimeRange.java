@@ -3,9 +3,9 @@ package io.relais.plugins.history.duckdb;
 import io.relais.telemetry.history.Deletion;
 import java.util.List;
 
-/// A range of times, in milliseconds since 1970.
+/// A time range in epoch milliseconds.
 ///
-/// @param below the first time after the range
+/// @param below the end of the range (exclusive)
 public record TimeRange(long from, long below) {
   public static final long MINUTE = 60_000;
   public static final long QUARTER = 15 * MINUTE;
@@ -30,13 +30,13 @@ public record TimeRange(long from, long below) {
     return from <= millis && millis < below;
   }
 
-  /// A condition on the column `time`.
+  /// Returns an SQL condition that limits the `time` column to this range.
   public String sql() {
     return "time >= " + Database.time(from) + " AND time < " + Database.time(below);
   }
 
-  /// A condition for any of some ranges, which must be sorted and must not overlap. Its cost for a
-  /// row grows only with the logarithm of their number.
+  /// Returns an SQL condition that matches any of the ranges, which must be sorted and must not
+  /// overlap. The cost per row is logarithmic in the number of ranges.
   public static String sql(List<TimeRange> ranges) {
     if (ranges.size() == 1) {
       return ranges.getFirst().sql();

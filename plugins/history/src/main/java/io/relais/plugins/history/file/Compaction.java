@@ -6,26 +6,28 @@ import io.relais.plugins.history.duckdb.TimeRange;
 import java.nio.file.Path;
 import java.sql.SQLException;
 
-/// Decides when the database is copied to a new file. DuckDB uses free blocks again, but does not
-/// return them to the file system.
+/// Decides when the database is compacted by copying it to a new file. DuckDB reuses free blocks,
+/// but does not return them to the file system.
 ///
-/// Owner: the writer of the history.
+/// Owner: the history's writer.
 public final class Compaction {
   private static final long FREE_BYTES_MIN = 4 << 20;
 
-  /// New points wait while the data is copied, so more than this is copied only for a large gain.
+  /// New points must wait during the copy, so a database above this size is copied only if that
+  /// frees much space.
   private static final long QUICK_COPY_BYTES = 4L << 30;
 
-  /// Deleting this many rows is a reason to look at the file.
+  /// Deleting this many rows triggers a check of the file's free space.
   private static final long DELETED_ROWS_MIN = 100_000;
 
   private static final long SPARE_BYTES_MIN = 16 << 20;
 
-  private long nextLookMillis = Long.MIN_VALUE; // without further deletions
+  // time of the next check, unless deletions trigger one earlier
+  private long nextLookMillis = Long.MIN_VALUE;
 
-  /// Call this when no deletion is under way.
+  /// Must not be called while a deletion is in progress.
   ///
-  /// @param spareBytes how much more the disk can take
+  /// @param spareBytes the disk space that is still available
   public boolean isDue(Database database, long spareBytes, long nowMillis) throws SQLException {
     if (nowMillis < nextLookMillis && database.deletedRows < DELETED_ROWS_MIN) {
       return false;
@@ -56,7 +58,7 @@ public final class Compaction {
         && spareBytes >= usedBytes + usedBytes / 4 + SPARE_BYTES_MIN;
   }
 
-  /// Queries continue meanwhile.
+  /// Copies the database to a new file. Queries keep running during the copy.
   static void copy(Database database, Path to) throws SQLException {
     database.run(
         "ATTACH %s AS relais_copy (BLOCK_SIZE %s, STORAGE_VERSION %s)"

@@ -14,21 +14,22 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Records damage as files in the folder of the history, so that its alarm lasts until an operator
-/// removes them.
+/// Records damage as files in the history's folder, so that the alarm stays raised until an
+/// operator removes those files.
 ///
-/// Owner: any thread. Limits: [#SET_ASIDE_MAX] damaged databases.
+/// Owner: any thread. Limits: keeps at most [#SET_ASIDE_MAX] damaged databases.
 public final class DamageRecords {
   private static final Logger LOG = LoggerFactory.getLogger(DamageRecords.class);
   private static final String DAMAGED = "damaged-";
   private static final int SET_ASIDE_MAX = 3;
 
-  /// Says why a block could not be read.
+  /// The name of the file that records why a block could not be read.
   private static final String UNREADABLE = "unreadable.txt";
 
   private final @Nullable Path folder;
 
-  /// @param folder null: the history is in memory, and nothing is recorded
+  /// @param folder the history's folder, or null if the history is in memory, in which case nothing
+  ///   is recorded
   DamageRecords(@Nullable Path folder) {
     this.folder = folder;
   }
@@ -40,14 +41,14 @@ public final class DamageRecords {
     }
   }
 
-  /// The database has a new file, without the unreadable block.
+  /// Clears the record of an unreadable block, because the database now has a new file.
   synchronized void onNewFile() throws IOException {
     if (folder != null) {
       Files.deleteIfExists(folder.resolve(UNREADABLE));
     }
   }
 
-  /// Moves the files of a closed database into a folder of their own.
+  /// Moves the files of a closed database into a separate folder.
   ///
   /// @return false if there are too many such folders already
   boolean setAside(String problem, long nowMillis) throws IOException {
@@ -55,7 +56,7 @@ public final class DamageRecords {
       return false;
     }
     Path aside = Files.createDirectory(folder.resolve(DAMAGED + nowMillis));
-    // The log goes first, so that a new file never meets an old log.
+    // Move the WAL first, so that a new database file is never paired with an old WAL.
     for (Path file : list(folder, NAME).reversed()) {
       Files.move(file, aside.resolve(file.getFileName()));
     }
@@ -67,7 +68,7 @@ public final class DamageRecords {
     return true;
   }
 
-  /// The folders with databases that were set aside.
+  /// Returns the folders of the damaged databases that were set aside.
   public List<Path> damaged() throws IOException {
     List<Path> found = new ArrayList<>(folder == null ? List.of() : list(folder, DAMAGED));
     found.removeIf(aside -> aside.getFileName().toString().startsWith(LogRecovery.DAMAGED));

@@ -8,8 +8,8 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads every value of a history that is not open, which makes DuckDB compare the checksums of all
-/// blocks in use.
+/// Checks a history that is not open by reading every value, which makes DuckDB verify the
+/// checksums of all blocks in use.
 public final class HistoryCheck {
   private HistoryCheck() {}
 

@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens the database when it is needed, and again after a failure. If the database is so damaged
-/// that it cannot be opened or stops working twice in a row, this sets the file aside and begins a
-/// new one. A single unreadable block is only reported, because all other data is still of use.
+/// Opens the database on demand, and reopens it after a failure. If damage prevents the database
+/// from opening or stops it from working twice in a row, this class sets the file aside and creates
+/// a new one. A single unreadable block is only reported, because all other data is still usable.
 ///
 /// Owner: any thread. One thread at a time writes, while others read.
 public final class HistoryFile implements AutoCloseable {
@@ -57,17 +57,18 @@ public final class HistoryFile implements AutoCloseable {
   private final RetentionClock clock;
   private final ReentrantLock writing = new ReentrantLock(true);
   private final ReentrantReadWriteLock using =
-      new ReentrantReadWriteLock(); // closing excludes readers
+      new ReentrantReadWriteLock(); // readers take the read lock, and closing takes the write lock
   private final Set<Database> readers = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Database database;
   private volatile @Nullable Catalog catalog;
-  private int damages; // since the last points were written
-  private @Nullable Path recoveredLog; // its copy, if the database was opened with a damaged log
+  private int damages; // failures that suggest damage, since points were last written
+  // the folder with the WAL's copy, if the database was opened with a damaged WAL
+  private @Nullable Path recoveredLog;
   private volatile BooleanSupplier keepsOldFormat = () -> false;
   private boolean isClockRestored;
   private boolean closed;
 
-  /// @param folder null: everything stays in memory
+  /// @param folder the history's folder, or null to keep everything in memory
   public HistoryFile(@Nullable Path folder, long memoryBytes, RetentionClock clock) {
     this.clock = clock;
     this.folder = folder;
@@ -97,7 +98,7 @@ public final class HistoryFile implements AutoCloseable {
     return database != null;
   }
 
-  /// Null if the database is not open.
+  /// Returns the catalog, or null if the database is not open.
   public @Nullable Catalog current() {
     return catalog;
   }
@@ -125,23 +126,24 @@ public final class HistoryFile implements AutoCloseable {
     }
   }
 
-  /// After each checkpoint, DuckDB creates a new log, and syncs the log but not its folder. A power
-  /// cut could then lose that file, with points that the store has already deleted.
+  /// After each checkpoint, DuckDB creates a new WAL and fsyncs the file, but not its folder. A
+  /// power failure could then lose the WAL, including points that the store has already deleted.
   private void syncFolderIfChanged() throws IOException {
     if (folderChanges != null) {
       folderChanges.ifChanged(() -> PrivateFiles.sync(requireNonNull(folder)));
     }
   }
 
-  /// Nothing is written until the reader returns. Queries go on, except on Windows: there, DuckDB
-  /// denies everyone access to an open database, so it is closed meanwhile.
+  /// Lets a backup read the database files. Nothing is written until the reader returns. Queries
+  /// keep running, except on Windows, where DuckDB denies all other access to an open database, so
+  /// the database is closed during the backup.
   public void lend(Backup.Reader to) throws IOException {
     writing.lock();
     try {
       boolean mustClose = folder != null && database != null && !PrivateFiles.isPosix(folder);
       if (mustClose) {
         closeCatalog();
-        closeDatabase(); // if the reader fails, the next write or query opens it again
+        closeDatabase(); // if the reader fails, the next write or query reopens the database
       }
       to.read(folder == null ? List.of() : files(folder));
       if (mustClose) {
@@ -152,12 +154,12 @@ public final class HistoryFile implements AutoCloseable {
     }
   }
 
-  /// The database, and then its log, if they exist.
+  /// Returns the database file followed by its WAL, omitting files that do not exist.
   private static List<Path> files(Path in) {
     return Stream.of(NAME, LOG_NAME).map(in::resolve).filter(Files::exists).toList();
   }
 
-  /// An empty folder for [#replaceByCopy].
+  /// Creates an empty folder for the files that [#replaceByCopy] will use.
   public Path beginCopy() throws IOException {
     Path copy = requireNonNull(folder).resolve(COPY);
     PrivateFiles.createFolder(folder);
@@ -166,12 +168,12 @@ public final class HistoryFile implements AutoCloseable {
     return copy;
   }
 
-  /// Continues with the files that another node has lent. After a crash, it has either its own
-  /// database or the other one.
+  /// Replaces the database with the files that were copied from another node. The switch is atomic:
+  /// after a crash, this node has either its own database or the copy.
   public void replaceByCopy() throws IOException {
     Path copy = requireNonNull(folder).resolve(COPY);
     try (Database other = Database.open(copy.resolve(NAME), List.of(), memoryBytes)) {
-      other.run("CHECKPOINT"); // so that it is one file
+      other.run("CHECKPOINT"); // merges the WAL into the database file
     } catch (SQLException e) {
       throw new IOException("The copy cannot be read: " + Database.problem(e), e);
     }
@@ -187,7 +189,7 @@ public final class HistoryFile implements AutoCloseable {
 
   private void switchTo(Path copy) throws IOException {
     closeCatalog();
-    closeDatabase(); // which empties its log
+    closeDatabase(); // closing empties the WAL
     Files.deleteIfExists(requireNonNull(folder).resolve(LOG_NAME));
     PrivateFiles.sync(folder);
     Files.move(copy.resolve(NAME), folder.resolve(NAME), StandardCopyOption.ATOMIC_MOVE);
@@ -196,7 +198,8 @@ public final class HistoryFile implements AutoCloseable {
     var unused = catalog();
   }
 
-  /// Continues with a copy that has no free blocks. Call this at the end of a [#write].
+  /// Replaces the database with a copy that has no free blocks. Must be called at the end of a
+  /// [#write].
   ///
   /// @return false if queries have kept the database busy
   public boolean compact(Catalog open) throws IOException, SQLException {
@@ -306,7 +309,7 @@ public final class HistoryFile implements AutoCloseable {
     }
   }
 
-  /// Reads in a transaction of its own.
+  /// Runs the work in its own read-only transaction.
   public <T> T read(Reading<T> work) throws IOException, SQLException {
     try {
       return readOpen(work);
@@ -316,7 +319,8 @@ public final class HistoryFile implements AutoCloseable {
         damageRecords.onUnreadableBlock(problem);
       }
       if (Failures.mayBeDamage(problem)) {
-        write(Catalog::check); // fails, and so recovers, if the database has stopped working
+        // if the database has stopped working, this fails and triggers recovery
+        write(Catalog::check);
       }
       throw e;
     }

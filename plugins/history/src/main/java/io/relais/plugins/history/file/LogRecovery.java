@@ -19,23 +19,26 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens a database whose write-ahead log is damaged, as it can be after a power cut. DuckDB
-/// accepts a log that just ends, but not one with wrong bytes. So this keeps a copy of the log, and
-/// cuts the original at the damage. Only if that does not help, the database is opened without the
-/// log.
+/// Opens a database whose write-ahead log is damaged, as can happen after a power failure. DuckDB
+/// accepts a truncated log, but not a log with corrupt bytes. So this class keeps a copy of the
+/// log, and truncates the original at the damage. Only if that does not help is the database opened
+/// without the log.
 ///
-/// Owner: the thread that opens the database. Limits: [#HARMLESS_COPIES_MAX].
+/// Owner: the thread that opens the database. Limits: keeps at most [#HARMLESS_COPIES_MAX] copies
+/// of logs whose damage lost no points.
 final class LogRecovery {
-  /// Folders with a log whose damage has cost committed points.
+  /// The name prefix of folders with a damaged log that has lost committed points.
   static final String DAMAGED = "damaged-log-";
 
-  /// Folders with a log whose damage has cost nothing, because the backlog still had its points.
+  /// The name prefix of folders with a damaged log that has lost nothing, because its points were
+  /// still in the backlog.
   private static final String RECOVERED = "recovered-log-";
 
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
   private static final int HARMLESS_COPIES_MAX = 3;
 
-  /// The position is that of an entry's contents, which follow its size and its checksum.
+  /// Finds the position of the damage in DuckDB's error message. The position points to an entry's
+  /// contents, which follow its size and checksum.
   private static final Pattern POSITION = Pattern.compile("entry at byte position (\\d{1,18})");
 
   private static final int ENTRY_HEAD_BYTES = 2 * Long.BYTES;
@@ -44,7 +47,7 @@ final class LogRecovery {
     Database open() throws SQLException;
   }
 
-  /// @param copy the folder with the copy of a damaged log; null: the log was intact
+  /// @param copy the folder with the copy of the damaged log, or null if the log was intact
   record Opened(Database database, @Nullable Path copy) {}
 
   private LogRecovery() {}
@@ -83,7 +86,7 @@ final class LogRecovery {
     }
   }
 
-  /// Marks a copy as one whose damage has cost committed points.
+  /// Renames the folder with a log's copy to show that the damage has lost committed points.
   static void markAsLoss(Path copy) throws IOException {
     Files.move(
         copy, copy.resolveSibling(copy.getFileName().toString().replace(RECOVERED, DAMAGED)));

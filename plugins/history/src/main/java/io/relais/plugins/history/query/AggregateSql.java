@@ -8,11 +8,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// The SQL that aggregates one field by group and time bucket.
+/// Builds the SQL that aggregates one field by group and time bucket.
 final class AggregateSql {
   private AggregateSql() {}
 
-  /// Whether summaries contain what an aggregate needs.
+  /// Whether an aggregate can be computed from summaries.
   static boolean isInSummaries(Aggregate aggregate) {
     return switch (aggregate.kind()) {
       case COUNT, SUM, MEAN, MIN, MAX, FIRST, LAST, SPREAD -> true;
@@ -21,7 +21,7 @@ final class AggregateSql {
     };
   }
 
-  /// @param isOneSeries whether all values of a result are from the same series
+  /// @param isOneSeries whether all values of each result row come from the same series
   static String ofPoints(Aggregate aggregate, Column field, boolean isOneSeries) {
     String value = Columns.sql(field);
     return switch (aggregate.kind()) {
@@ -47,7 +47,7 @@ final class AggregateSql {
     };
   }
 
-  /// The same for the rows of [Readings#totalsWithFirst].
+  /// Like [#ofPoints], but for the rows of [Readings#totalsWithFirst].
   static String ofSummaries(Aggregate aggregate, boolean isOneSeries) {
     return switch (aggregate.kind()) {
       case COUNT -> "sum(n)::BIGINT";
@@ -63,13 +63,14 @@ final class AggregateSql {
     };
   }
 
-  /// Breaking ties is several times slower, and only different series commonly have ties.
+  /// Returns SQL for the value at the largest key. Ties are broken only when there are several
+  /// series, because tie-breaking is several times slower and ties within one series are rare.
   private static String valueAtMaximum(String value, String key, boolean isOneSeries) {
     return (isOneSeries ? "arg_max(%s, %s)" : "max({k: %2$s, v: %1$s}).v").formatted(value, key);
   }
 
-  /// The time and the value of the point that a selector chooses within one summary. A summary does
-  /// not store the times of its extremes.
+  /// Returns the columns with the time and value of the point that a selector chooses within one
+  /// summary. A summary does not store the times of its minimum and maximum.
   static String pointOfSummary(Aggregate selector) {
     return switch (selector.kind()) {
       case MIN -> "time, low";
@@ -93,7 +94,7 @@ final class AggregateSql {
     };
   }
 
-  /// Whether no summary of this length crosses the border between two buckets.
+  /// Whether no summary of this length crosses a bucket boundary.
   static boolean fitsBuckets(long[] starts, long summaryMillis) {
     long nanos = TimeUnit.MILLISECONDS.toNanos(summaryMillis);
     return Arrays.stream(starts, 1, starts.length).allMatch(start -> start % nanos == 0);

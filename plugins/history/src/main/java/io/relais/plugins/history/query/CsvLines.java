@@ -11,10 +11,11 @@ import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Makes the lines of an export in CSV. That has no types, so a column with texts like `21` or
-/// `none` is quoted, with its name. An import then takes them as they are.
+/// Builds the SQL that produces the lines of a CSV export. CSV has no types, so if a string column
+/// contains values like `21` or `none`, its values and its header are quoted. An import then keeps
+/// those values as strings.
 final class CsvLines {
-  /// For `COPY`, which then leaves the lines as they are.
+  /// The `COPY` options that make DuckDB write the lines unchanged.
   static final String OPTIONS = ", QUOTE '', ESCAPE ''";
 
   private static final String NEEDS_QUOTES = "[,\"#\\r\\n]";
@@ -25,17 +26,18 @@ final class CsvLines {
           + Quantities.NO_VALUE.stream().map(Pattern::quote).collect(Collectors.joining("|"))
           + ")$";
 
-  /// Gives the SQL expression that formats a column of times.
+  /// Returns the SQL expression that formats a timestamp column.
   interface TimeFormat {
     String sql(UserSql.Described column);
   }
 
   private CsvLines() {}
 
-  /// A statement with one column, whose name is the header.
+  /// Returns a statement with a single column that contains the CSV lines. The column's name is the
+  /// header line.
   ///
-  /// @param guards see [FormulaGuard]
-  /// @param untyped columns whose texts may be read as numbers
+  /// @param guards whether to protect against spreadsheet formulas; see [FormulaGuard]
+  /// @param untyped the columns whose strings may be read as numbers
   static String of(
       Database database, String select, boolean guards, TimeFormat times, Set<String> untyped)
       throws SQLException {

@@ -51,11 +51,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Runs what users ask of the history. It has threads of its own, because a virtual thread in
-/// native code would block other API calls.
+/// Runs user queries against the history. It uses its own platform threads, because a virtual
+/// thread in native code would block other API requests.
 ///
-/// Owner: any thread that may wait. Limits: [#THREADS] queries and one SQL statement run, and
-/// [#WAITING_MAX] wait. One export or import at a time, with up to [#EXPORT_BYTES_MAX].
+/// Owner: any thread; calls may block. Limits: at most [#THREADS] queries and one SQL statement run
+/// at a time, and up to [#WAITING_MAX] are queued. Only one export or import runs at a time, and an
+/// export has at most [#EXPORT_BYTES_MAX] bytes.
 public final class DuckQueries implements Queries {
   private static final int THREADS = 2;
   private static final int WAITING_MAX = 64;
@@ -103,7 +104,8 @@ public final class DuckQueries implements Queries {
   private final LongSupplier nowMillis;
   private final Semaphore exporting = new Semaphore(1);
   private final ExecutorService threads = pool(THREADS);
-  private final ExecutorService sqlThread = pool(1); // so that no statement blocks the charts
+  // separate, so that user SQL cannot block chart queries
+  private final ExecutorService sqlThread = pool(1);
 
   public DuckQueries(
       HistoryFile file,
@@ -117,7 +119,8 @@ public final class DuckQueries implements Queries {
   }
 
   private static ExecutorService pool(int size) {
-    // DuckDB recurses over the parts of a statement, and a native stack overflow ends the process.
+    // Use a large stack: DuckDB processes statements recursively, and a native stack overflow kills
+    // the process.
     var factory =
         Thread.ofPlatform().daemon().stackSize(64 << 20).name("relais-query-", 0).factory();
     return new ThreadPoolExecutor(
@@ -217,9 +220,10 @@ public final class DuckQueries implements Queries {
     return filled(export -> write(executor, rows, options, export.file()));
   }
 
-  /// Tags, and numbers that an export of one field has in a column with its texts.
+  /// Returns the labels of the columns whose strings may be read as numbers: tags, and number
+  /// fields, which share a column with the field's strings in a single-field export.
   ///
-  /// @param measurement null: any
+  /// @param measurement the exported measurement, or null for the tags of all measurements
   private static Set<String> untyped(Catalog catalog, @Nullable String measurement) {
     return catalog.measurements().stream()
         .filter(candidate -> measurement == null || candidate.name().equalsIgnoreCase(measurement))
@@ -234,7 +238,8 @@ public final class DuckQueries implements Queries {
 
   @Override
   public Upload receive(InputStream from) throws IOException {
-    await(threads, file::catalog, () -> null, () -> {}); // it may not exist yet
+    // creates the database if it does not exist yet
+    await(threads, file::catalog, () -> null, () -> {});
     return filled(
         upload -> {
           byte[] start = from.readNBytes(4);
@@ -253,11 +258,12 @@ public final class DuckQueries implements Queries {
 
   @Override
   public Upload receiveLarge(InputStream from) throws IOException {
-    await(threads, file::catalog, () -> null, () -> {}); // it may not exist yet
+    // creates the database if it does not exist yet
+    await(threads, file::catalog, () -> null, () -> {});
     return filled(upload -> save(from.readNBytes(1), from, upload.file(), Long.MAX_VALUE));
   }
 
-  /// @param start the bytes that were read from the upload already
+  /// @param start the bytes that have already been read from the upload
   private void save(byte[] start, InputStream rest, Path target, long limit) throws IOException {
     long bytesMax = Math.min(limit, spareBytes.getAsLong() / 4);
     try (OutputStream to = Files.newOutputStream(target)) {
@@ -306,7 +312,7 @@ public final class DuckQueries implements Queries {
     }
     var export = new ExportFile();
     try {
-      DataDirectory.delete(file.exports); // after a kill
+      DataDirectory.delete(file.exports); // remove files left by a killed process
       PrivateFiles.createFolder(file.exports);
       filling.fill(export);
       return export;
@@ -328,7 +334,7 @@ public final class DuckQueries implements Queries {
         });
   }
 
-  /// Writes on a platform thread, for a caller that may be a virtual one.
+  /// Runs a write. If the caller is a virtual thread, the write runs on a platform thread instead.
   public <T> T change(HistoryFile.Writing<T> work) throws IOException {
     return Thread.currentThread().isVirtual()
         ? await(threads, () -> file.write(work), () -> null, () -> {})
@@ -362,7 +368,8 @@ public final class DuckQueries implements Queries {
     return read(threads, work, timeout.get(), () -> null);
   }
 
-  /// @param excess says which other limit the work has exceeded; null: none
+  /// @param excess returns an error message if the work has exceeded a limit other than the
+  ///   timeout, and otherwise null
   private <T> T read(
       ExecutorService executor, Work<T> work, Duration limit, Supplier<@Nullable String> excess)
       throws IOException {
@@ -391,7 +398,8 @@ public final class DuckQueries implements Queries {
         () -> Optional.ofNullable(running.get()).ifPresent(now -> now.database.cancel()));
   }
 
-  /// Runs a task, and cancels it again and again while it exceeds a limit.
+  /// Runs a task and waits for its result. Once the task exceeds a limit, it is cancelled
+  /// repeatedly until it ends.
   private <T> T await(
       ExecutorService executor,
       Callable<T> task,
@@ -414,7 +422,8 @@ public final class DuckQueries implements Queries {
         try {
           T found = future.get(20, TimeUnit.MILLISECONDS);
           if (exceeded != null) {
-            throw new QueryException(exceeded); // it may have ended early
+            // the result may be incomplete after the cancellation
+            throw new QueryException(exceeded);
           }
           return found;
         } catch (TimeoutException unused) {

@@ -36,12 +36,12 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the scans of a query language in DuckDB, and reads summaries wherever they give the same
-/// result as the points.
+/// Runs the scans of a query language in DuckDB. It reads summaries instead of points wherever they
+/// give the same result.
 ///
 /// Owner: the query thread, within its transaction. Limits: the budget of each [Scan].
 final class DuckSnapshot implements Snapshot {
-  /// Carries a failure of DuckDB through code that does not know SQL.
+  /// Wraps a DuckDB error so that it can pass through code that does not declare `SQLException`.
   private static final class UncheckedSqlException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -60,7 +60,7 @@ final class DuckSnapshot implements Snapshot {
     this.database = database;
   }
 
-  /// @param isDatabase tests the name of a rule
+  /// @param isDatabase tests whether the rule with the given name is a database
   static <T> T read(
       Catalog catalog, Database database, Predicate<String> isDatabase, Function<Snapshot, T> query)
       throws SQLException {
@@ -187,9 +187,10 @@ WHERE %1$s < last_bucket LIMIT 1
     }
   }
 
-  /// Whether some values in the range remain only as summaries.
+  /// Whether some values in the range exist only as summaries, because their points have expired.
   ///
-  /// @param needsPoints the part of the query that fails in that case; null: summaries are enough
+  /// @param needsPoints the part of the query that needs raw points and fails without them, or null
+  ///   if summaries are sufficient
   private boolean hasExpiredPoints(ScanSql sql, List<Column> fields, @Nullable String needsPoints) {
     long newestNanos;
     try {
@@ -211,7 +212,8 @@ WHERE %1$s < last_bucket LIMIT 1
     return newestNanos >= 0;
   }
 
-  /// @return the part of a query that summaries cannot answer, or null
+  /// @return a description of the part of the query that needs raw points, or null if summaries are
+  ///   sufficient
   private static @Nullable String needsPoints(Scan scan, List<Aggregate> aggregates) {
     return aggregates.stream()
         .filter(aggregate -> !AggregateSql.isInSummaries(aggregate))
@@ -254,7 +256,8 @@ WHERE %1$s < last_bucket LIMIT 1
         (key, bucket, values) -> consumer.accept(sql.groupOfKey(key), (int) bucket, values));
   }
 
-  /// A statement with the columns `group_key`, `bucket`, and `v0` and so on for the aggregates.
+  /// Returns a statement with the columns `group_key` and `bucket`, followed by `v0`, `v1` and so
+  /// on for the aggregates.
   private String aggregation(
       ScanSql sql,
       long[] bucketStarts,
@@ -280,7 +283,7 @@ WHERE %1$s < last_bucket LIMIT 1
             sql.withGroupKey(summaries == null ? sql.points(List.of(field)) : summaries));
   }
 
-  /// A table of summaries and of the points that they do not cover.
+  /// Returns a table expression with the usable summaries and the points that they do not cover.
   ///
   /// @return null if no summary is usable. A plain scan of the points is then faster
   private @Nullable String summaries(
@@ -378,7 +381,8 @@ GROUP BY 1, 2
     selectInRange(scan.withGroups(pending), bucketStarts, selector, fields, consumer);
   }
 
-  /// Leaves out the series that lack a field, which often saves a statement in a database.
+  /// Removes the series that lack the field. In a database, this often leaves nothing to scan and
+  /// saves a statement.
   private static Scan withField(Scan scan, Column field) {
     return scan.withGroups(
         scan.groups().stream()
@@ -388,7 +392,7 @@ GROUP BY 1, 2
             .toList());
   }
 
-  /// An hour before the newest value that the scan can find.
+  /// Returns the time one hour before the newest value that the scan can find.
   private static long recentNanos(Scan scan, Column field) {
     long newest =
         scan.groups().stream()
@@ -466,7 +470,8 @@ QUALIFY row_number() OVER (PARTITION BY group_key, bucket %s) = 1
     readPoints(sql, selected, fields, consumer);
   }
 
-  /// A table of the points of a selector that chooses several in each bucket.
+  /// Returns a table expression with the points chosen by a selector that picks several points per
+  /// bucket.
   private static String several(
       ScanSql sql, long[] bucketStarts, Aggregate selector, List<Column> fields) {
     String value = Columns.sql(fields.getFirst());
@@ -497,7 +502,7 @@ QUALIFY row_number() OVER (PARTITION BY group_key, bucket %s) = 1
         .collect(joining(", "));
   }
 
-  /// @param statement has two integer columns, and then the values
+  /// @param statement a statement that returns two integer columns, followed by the values
   private void readRows(
       ScanSql sql, String statement, List<ValueType> types, RowConsumer consumer) {
     checkTimeout();
@@ -520,8 +525,9 @@ QUALIFY row_number() OVER (PARTITION BY group_key, bucket %s) = 1
     }
   }
 
-  /// DuckDB holds the whole result outside the heap, so the statement must stop once its rows
-  /// exceed the budget. Reading those rows then fails, so no result is truncated silently.
+  /// Limits a statement so that it stops once its rows exceed the budget, because DuckDB holds the
+  /// whole result off-heap. Reading the excess rows then fails, so a result is never silently
+  /// truncated.
   private static String limited(String statement, List<ValueType> types, ValueBudget budget) {
     String rows =
         "FROM (%s) LIMIT %s".formatted(statement, budget.remaining() / (types.size() + 1) + 1);

@@ -12,16 +12,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Answers `last()` in a database from the latest values in memory, because a statement for each of
-/// hundreds of measurements or fields would take seconds. In other rules, the latest value is not
-/// always the newest.
+/// Computes `last()` for a database from the latest values in memory, because one statement for
+/// each of hundreds of measurements or fields would take seconds. This works only for databases:
+/// for other rules, the latest value in memory does not always have the newest timestamp.
 final class LastValues {
   private static final double EXACT_MAX = 0x1p53;
 
   private LastValues() {}
 
-  /// @param scan every series must have the field
-  /// @return the scan without the groups that were answered
+  /// @param scan a scan in which every series has the field
+  /// @return the scan without the groups that were resolved from memory
   static Scan read(Scan scan, Column field, Snapshot.PointConsumer consumer) {
     if (!(scan.measurement() instanceof DatabaseMeasurement) || scan.filter() != null) {
       return scan;
@@ -49,7 +49,8 @@ final class LastValues {
     return scan.withGroups(remainingGroups);
   }
 
-  /// @return null if there is none, or if several have the newest time
+  /// @return the series with the newest value of the field, or null if there is none or several are
+  ///   tied
   private static @Nullable StoredSeries newestSeries(List<Series> group, Column field) {
     StoredSeries newest = null;
     long newestNanos = Long.MIN_VALUE;
@@ -64,8 +65,9 @@ final class LastValues {
     return newest;
   }
 
-  /// A latest value has only the beginning of a long string, and holds an integer as a double. A
-  /// value of the other type may also have replaced it.
+  /// Whether the value in memory is exactly the stored value. It holds only the beginning of a long
+  /// string, and holds an integer as a double. It may also have been replaced by a value of the
+  /// other type (string or number).
   private static boolean isExact(
       StoredMeasurement database, StoredSeries series, Column field, Series.Value value) {
     String text = value.text();

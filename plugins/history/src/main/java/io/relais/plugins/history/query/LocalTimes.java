@@ -15,11 +15,13 @@ import java.util.List;
 final class LocalTimes {
   private LocalTimes() {}
 
-  /// An SQL expression for the values of a column. Spreadsheets keep no more than milliseconds.
+  /// Returns an SQL expression that formats the values of a column. It has at most millisecond
+  /// precision, because spreadsheets keep no more.
   static String sql(Query query, String column) {
     ZoneRules rules = requireNonNullElse(query.zone(), ZoneOffset.UTC).getRules();
     List<ZoneOffsetTransition> transitions = new ArrayList<>();
-    // The first step and the previous value can be long before the range.
+    // Start at the epoch, because the first step and the previous value can lie long before the
+    // range.
     for (ZoneOffsetTransition next = rules.nextTransition(Instant.EPOCH);
         next != null && next.getInstant().toEpochMilli() < query.belowMillis();
         next = rules.nextTransition(next.getInstant())) {
@@ -34,7 +36,8 @@ final class LocalTimes {
             hasFractions ? "%Y-%m-%d %H:%M:%S.%g" : "%Y-%m-%d %H:%M:%S");
   }
 
-  /// A binary search, because a zone can have hundreds of transitions.
+  /// Returns SQL that finds the zone offset by binary search, because a zone can have hundreds of
+  /// transitions.
   private static String offsetMicros(
       String micros, ZoneOffset first, List<ZoneOffsetTransition> transitions) {
     if (transitions.isEmpty()) {

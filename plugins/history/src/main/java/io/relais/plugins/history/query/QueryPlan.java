@@ -24,14 +24,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Translates a [Query] to SQL, and reads the answer.
+/// Translates a [Query] to SQL, and reads the result.
 ///
-/// Owner: the thread of the query. Limits: [#SERIES_MAX] and [#POINTS_MAX], except in exports.
+/// Owner: the query thread. Limits: [#SERIES_MAX] and [#POINTS_MAX], except in exports.
 final class QueryPlan {
   private static final int SERIES_MAX = 100;
   private static final int POINTS_MAX = 100_000;
 
-  /// How the rows of [Readings] give an aggregate.
+  /// The SQL that computes each aggregate from the rows of [Readings].
   private static final Map<String, String> OF_READINGS =
       Map.of(
           "mean", "sum(total) / sum(n)",
@@ -92,7 +92,8 @@ final class QueryPlan {
                 }
                 String state = rows.getString(4);
                 double value = rows.getDouble(3);
-                if (state != null || Double.isFinite(value)) { // a sum can be too large for JSON
+                // a sum can overflow to infinity, which JSON cannot represent
+                if (state != null || Double.isFinite(value)) {
                   long millis = rows.getLong(2);
                   Object shown = state == null ? value : state;
                   requireNonNull(curves.get(rows.getInt(1)))
@@ -120,7 +121,7 @@ final class QueryPlan {
     return gaps;
   }
 
-  /// A statement with the columns of an export: time, tags and fields.
+  /// Returns a statement with the columns of an export: time, tags and fields.
   String table() throws SQLException {
     List<StoredSeries> chosen = matching().toList();
     String series = query.tags().tags().isEmpty() ? "true" : StoredMeasurement.isOneOf(chosen);
@@ -155,9 +156,9 @@ final class QueryPlan {
     return measurement.series.values().stream().filter(query.tags()::matches);
   }
 
-  /// A statement with the columns `series`, `at_nanos`, `number` and `text`.
+  /// Returns a statement with the columns `series`, `at_nanos`, `number` and `text`.
   ///
-  /// @param series a condition for the chosen ones
+  /// @param series an SQL condition that matches the chosen series
   private String values(List<StoredSeries> chosen, String series) throws SQLException {
     String inRange = isOfChanges() ? changes(series) : valuesInRange(chosen, series);
     return query.withPrevious()
@@ -184,7 +185,7 @@ final class QueryPlan {
     return "SELECT * FROM (" + StateChanges.of(values, steps, gaps()) + ")";
   }
 
-  /// The last value of each series before the range.
+  /// Returns a table expression with the last value of each series before the range.
   private String previous(List<StoredSeries> chosen, String series) throws SQLException {
     TimeRange searched =
         number != null && text == null
@@ -212,7 +213,8 @@ final class QueryPlan {
             within.sql());
   }
 
-  /// A table with a count `n`, a number `v` and a text `s` for each point and lasting summary.
+  /// Returns a table expression with a count `n`, a number `v` and a string `s` for each point and
+  /// each 15-minute summary of expired points.
   private String withTexts(String series, TimeRange within) {
     return "(SELECT series, time, 1 AS n, %s AS v, %s AS s FROM %s UNION ALL SELECT series, time, n, newest, NULL FROM %s WHERE slot = %s AND %s AND %s)"
         .formatted(
@@ -254,9 +256,9 @@ final class QueryPlan {
     };
   }
 
-  /// What a counter has counted between two values belongs to the step of the later one. A summary
-  /// has left out the dips within it, but only its neighbors show whether its first or last value
-  /// is one.
+  /// Returns a statement with a counter's increase per step. The increase between two values
+  /// belongs to the step of the later value. A summary already excludes the dips inside it, but
+  /// only the neighboring rows show whether its first or last value is a dip.
   private String increases(Readings readings, List<StoredSeries> chosen, String series)
       throws SQLException {
     List<TimeRange> ranges =
@@ -278,7 +280,7 @@ FROM %s)
                 Summaries.isDip("second_newest", "newest", "later"),
                 Summaries.increase("second_newest", "newest"),
                 rows);
-    // A single value that is a dip has no good value, and counts nothing.
+    // A row whose only value is a dip has no good value, and adds nothing.
     return grouped(
         "round(fsum(%s + coalesce(inside - (first_good - oldest), 0)), 9)"
             .formatted(Summaries.increase("last_good", "first_good")),
@@ -286,8 +288,9 @@ FROM %s)
         withoutDips);
   }
 
-  /// Each value lasts until the next one, also from one step into the next. The time before the
-  /// first value of a series does not count, and neither does the future.
+  /// Returns a statement with the time-weighted mean per step. Each value applies until the next
+  /// value, even across step boundaries. The time before the first value of a series does not
+  /// count, and neither does the future.
   private String timeWeightedMeans(Readings readings, List<StoredSeries> chosen, String series)
       throws SQLException {
     String rows =
@@ -320,9 +323,10 @@ FROM (
             rows);
   }
 
-  /// The rows in the range of the query, with the column `earlier` for the value before each.
+  /// Returns the rows in the query's range, with an `earlier` column that holds the value before
+  /// each row.
   ///
-  /// @param columns further ones, over the window `w`
+  /// @param columns additional column expressions, which may use the window `w`
   private String withNeighbors(String columns, String rows) {
     return "(SELECT *, lag(newest) OVER w AS earlier, %s FROM %s WINDOW w AS (PARTITION BY series ORDER BY time, newest)) WHERE %s"
         .formatted(columns, rows, range.sql());

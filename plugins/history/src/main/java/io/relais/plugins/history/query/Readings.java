@@ -20,21 +20,22 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Finds the values of one number field with as few rows as possible. Each row has columns of the
-/// `Summaries`, and a single point looks like a summary of one value.
+/// Builds SQL that reads the values of one numeric field from as few rows as possible. Each row has
+/// the columns of `Summaries`, and a raw point appears as a summary of one value.
 ///
-/// Owner: the thread of a query, within its transaction.
+/// Owner: the query thread, within its transaction.
 final class Readings {
-  /// A query reads points with this many scans at most. Each scan can skip what is outside its
-  /// range.
+  /// The maximum number of scans with which a query reads points. Each scan can skip the data
+  /// outside its range.
   private static final int SCANS_MAX = 6;
 
-  /// The search for neighbors looks this far first, and then without a limit.
+  /// The distances that the search for neighboring values tries in turn. The last one is unlimited.
   private static final List<Long> DISTANCES = List.of(2 * TimeRange.DAY, TimeRange.ALL.below());
 
-  /// Which columns a query needs. Each further one takes time to plan.
+  /// The columns that a query needs. Each additional column increases the planning time.
   ///
-  /// @param ofPoint expressions for the same columns, of `time` and the value `v`
+  /// @param ofPoint the expressions that compute these columns for a raw point, from `time` and the
+  ///   value `v`
   private record Shape(String ofCache, String ofQuarter, String ofPoint) {
     Shape(String ofSummary, String ofPoint) {
       this(ofSummary, ofSummary, ofPoint);
@@ -48,13 +49,15 @@ final class Readings {
   private static final Shape COUNTER =
       new Shape(
           "n, oldest, newest, increase, second_oldest, second_newest",
-          // Without these two, as in earlier versions, the first and last value are never dips.
+          // Summaries from earlier versions lack these two columns. Their first and last values
+          // then never count as dips.
           "n, oldest, newest, increase, coalesce(second_oldest, CASE WHEN n > 1 THEN oldest END) AS second_oldest, coalesce(second_newest, CASE WHEN n > 1 THEN newest END) AS second_newest",
           "1, v, v, 0, NULL, NULL");
   private static final Shape AREAS =
       new Shape(
           "since, newest, coalesce(area, 0)",
-          // Without an area, as in earlier versions, all values count as equally long.
+          // Summaries from earlier versions have no area. All of their values then get the same
+          // weight.
           "since, newest, coalesce(area, total / n * (epoch_ns(time) - epoch_ns(since)) / 1e9) AS area",
           "time, v, 0");
 
@@ -70,10 +73,10 @@ final class Readings {
     spans = measurement.tables.hasOldFormat ? new Spans() : Spans.read(database, measurement.id);
   }
 
-  /// A table for aggregates that do not depend on the order of the values.
+  /// Returns a table expression for aggregates that do not depend on the order of the values.
   ///
-  /// @param series a condition
-  /// @param fits says whether summaries with a bucket size are of use
+  /// @param series an SQL condition that selects the series
+  /// @param fits tests whether summaries with the given bucket size are usable
   String totals(TimeRange range, String series, LongPredicate fits) throws SQLException {
     var minutes =
         new TimeRange(
@@ -95,10 +98,12 @@ final class Readings {
     return !spans.summarized(range, fits).isEmpty();
   }
 
-  /// Like [#totals], with the first time and value of each row. The table also has the points of
-  /// the millisecond on either side of the range, so that the caller can cut it at any nanosecond.
+  /// Like [#totals], but adds the first time and value of each row. The table also includes the
+  /// points of one extra millisecond on either side of the range, so that the caller can cut it at
+  /// any nanosecond.
   ///
-  /// @param withQuarters may be false if the range [has cached summaries][#hasCachedSummaries]
+  /// @param withQuarters whether to include the 15-minute summaries of expired points. May be false
+  ///   if the range [has cached summaries][#hasCachedSummaries]
   String totalsWithFirst(TimeRange range, String series, LongPredicate fits, boolean withQuarters) {
     return table(
         TOTALS_WITH_FIRST,
@@ -108,17 +113,18 @@ final class Readings {
         withQuarters);
   }
 
-  /// A table for the increase of a counter.
+  /// Returns a table expression for computing the increase of a counter.
   String counts(List<TimeRange> ranges, String series, LongPredicate fits) {
     return table(COUNTER, ranges, series, fits);
   }
 
-  /// A table for a time-weighted mean.
+  /// Returns a table expression for computing a time-weighted mean.
   String areas(List<TimeRange> ranges, String series, LongPredicate fits) {
     return table(AREAS, ranges, series, fits);
   }
 
-  /// @param ranges consecutive ones. No cached summary crosses from one into the next
+  /// @param ranges consecutive ranges. No cached summary that crosses a boundary between them is
+  ///   used
   private String table(Shape shape, List<TimeRange> ranges, String series, LongPredicate fits) {
     var whole = new TimeRange(ranges.getFirst().from(), ranges.getLast().below());
     List<Spans.Part> parts =
@@ -151,7 +157,8 @@ final class Readings {
                 " AND ", "is_of_hours = " + isOfHours, ofField(series), TimeRange.sql(ranges)));
   }
 
-  /// The first statement names the columns. Empty ones are left out.
+  /// Combines statements with UNION ALL, skipping empty strings. The first statement names the
+  /// columns.
   private static String union(String... statements) {
     return Stream.of(statements)
         .filter(statement -> !statement.isEmpty())
@@ -169,7 +176,7 @@ final class Readings {
         ofField(series) + " AND " + range.sql());
   }
 
-  /// @param scans a condition for each
+  /// @param scans one SQL condition per scan
   private String points(Shape shape, List<String> scans, String series) {
     if (scans.isEmpty()) {
       return "";
@@ -203,7 +210,7 @@ final class Readings {
     return rest;
   }
 
-  /// Divides sorted ranges where they are farthest apart.
+  /// Groups sorted ranges into at most [#SCANS_MAX] scans, by splitting at the largest gaps.
   private static List<List<TimeRange>> scans(List<TimeRange> ranges) {
     Set<Integer> starts =
         IntStream.range(1, ranges.size())
@@ -221,7 +228,8 @@ final class Readings {
     return scans;
   }
 
-  /// A range that ends at a time, and has the last two values of each series before that time.
+  /// Returns a range that ends at the given time and contains the last two values of each series
+  /// before that time.
   TimeRange before(long millis, List<StoredSeries> series) throws SQLException {
     long from = millis;
     Set<StoredSeries> missing = new HashSet<>(series);
@@ -234,7 +242,8 @@ final class Readings {
     return new TimeRange(from, millis);
   }
 
-  /// A range that begins at a time, and has the first value of each series from that time on.
+  /// Returns a range that starts at the given time and contains the first value of each series from
+  /// that time on.
   TimeRange after(long millis, List<StoredSeries> series) throws SQLException {
     long below = millis;
     var later = new TimeRange(millis, TimeRange.ALL.below());
@@ -249,9 +258,10 @@ final class Readings {
     return new TimeRange(millis, below);
   }
 
-  /// Gives a time for each series that has values in a range.
+  /// Evaluates the `time` expression for each series that has values in the range.
   ///
-  /// @param missing loses the series that have enough values there
+  /// @param missing the series to search. Series with enough values in the range are removed from
+  ///   this set
   private List<Long> search(TimeRange range, Set<StoredSeries> missing, String time, int enough)
       throws SQLException {
     List<Long> times = new ArrayList<>();

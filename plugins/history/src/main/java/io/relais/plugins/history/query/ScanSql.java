@@ -34,12 +34,12 @@ final class ScanSql {
   final Scan scan;
   final StoredMeasurement measurement;
 
-  /// Whether no group has several series. The group key is then the ID of the series.
+  /// Whether each group has at most one series. The group key is then the series ID.
   final boolean isGroupedBySeries;
 
   private record Member(StoredSeries series, int group) {}
 
-  private final Map<Integer, Member> members = new LinkedHashMap<>(); // by the ID of the series
+  private final Map<Integer, Member> members = new LinkedHashMap<>(); // by series ID
   private final List<String> parameters = new ArrayList<>();
   private final Set<Column> filteredFields = new HashSet<>();
 
@@ -64,12 +64,13 @@ final class ScanSql {
     return parameters.toArray();
   }
 
-  /// A table of the selected points that have a value in at least one of the fields.
+  /// Returns a table expression with the selected points that have a value in at least one of the
+  /// fields.
   String points(List<Column> fields) {
     return points(fields, List.of());
   }
 
-  /// @param others further fields that the table has
+  /// @param others additional fields to include in the table
   String points(List<Column> fields, List<Column> others) {
     PointFilter filter = scan.filter();
     String condition = filter == null ? "" : " AND " + condition(filter);
@@ -85,7 +86,7 @@ final class ScanSql {
             condition);
   }
 
-  /// A table of the selected summaries whose points have expired.
+  /// Returns a table expression with the selected summaries whose points have expired.
   String quarters(List<Column> fields) {
     return "(FROM %s WHERE %s AND %s AND slot IN (%s))"
         .formatted(
@@ -100,7 +101,7 @@ final class ScanSql {
         .formatted(clamp(scan.fromNanos()), clamp(scan.toNanos()));
   }
 
-  /// The whole milliseconds within the range.
+  /// Returns the scan's range, narrowed to whole milliseconds.
   TimeRange wholeMillis() {
     return new TimeRange(
         Math.ceilDiv(clamp(scan.fromNanos()), 1_000_000), (clamp(scan.toNanos()) + 1) / 1_000_000);
@@ -136,7 +137,7 @@ final class ScanSql {
 
   // ---- groups
 
-  /// Adds the column `group_key` to a table that has the column `series`.
+  /// Adds a `group_key` column to a table that has a `series` column.
   String withGroupKey(String table) {
     if (isGroupedBySeries || scan.groups().size() == 1) {
       return "(SELECT *, %s AS group_key FROM %s)"

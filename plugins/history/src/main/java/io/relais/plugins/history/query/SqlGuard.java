@@ -9,16 +9,17 @@ import java.util.regex.Pattern;
 import tools.jackson.databind.JsonNode;
 
 /// Checks the syntax tree of a SELECT statement. DuckDB runs in the broker's process. Its memory
-/// limit does not count single values, and it cannot cancel a function or the planning of a
-/// statement. So only functions and types that keep values small are allowed, and the statement
-/// must stay small when its names are expanded.
+/// limit does not cover individual values, and it cannot cancel a running function or the planning
+/// of a statement. So only functions and types that keep values small are allowed, and the
+/// statement must stay small when its aliases and WITH clauses are expanded.
 ///
-/// Owner: one check.
+/// Owner: one check; an instance is not reused.
 final class SqlGuard {
   private static final int SIZE_MAX = 20_000;
   private static final int JOINED_MAX = 10;
 
-  /// Other functions in FROM read files, change settings, or run text as SQL.
+  /// The functions allowed in FROM. Other table functions read files, change settings, or run
+  /// strings as SQL.
   private static final Set<String> TABLE_FUNCTIONS = words("range generate_series");
 
   private static final Set<String> FUNCTIONS =
@@ -38,26 +39,28 @@ final class SqlGuard {
      regexp_matches regexp_full_match regexp_extract
      """);
 
-  /// Each of these can double the size of a value.
+  /// Concatenating functions, each of which can double the size of a value.
   private static final Set<String> JOINING = words("|| concat row");
 
   private static final Pattern TYPES =
       Pattern.compile(
           "bool(ean)?|u?(tiny|small|big|huge)?int(eger|\\d+)?|float\\d?|real|double|decimal|numeric|varchar|text|string|date(time)?|time[a-z_ ]*|interval");
 
-  private final Map<String, Long> sizes = new HashMap<>(); // of aliases and WITH clauses
+  // expanded sizes of aliases and WITH clauses, by name
+  private final Map<String, Long> sizes = new HashMap<>();
   private int joined;
 
   private static Set<String> words(String text) {
     return Set.of(text.strip().split("\\s+"));
   }
 
-  /// @throws QueryException with what is not allowed
+  /// @throws QueryException if the statement uses something that is not allowed. The message says
+  ///   what
   void check(JsonNode statement) {
     size(statement, false);
   }
 
-  /// @return about how many parts the node has when DuckDB has expanded it
+  /// @return the approximate number of nodes in this subtree after DuckDB has expanded it
   private long size(JsonNode node, boolean isInFrom) {
     if (!node.isContainer()) {
       return 0;
@@ -78,7 +81,8 @@ final class SqlGuard {
       size += size(child, type.equals("table_function") && child == node.get("function"));
     }
     size *=
-        function.equals("nullif") || type.endsWith("between") ? 2 : 1; // they repeat an argument
+        // these expressions repeat an argument when expanded
+        function.equals("nullif") || type.endsWith("between") ? 2 : 1;
     require(size <= SIZE_MAX, "The statement is too complex; split it into smaller ones");
     String name = word(node, "alias") + word(node, "key");
     if (!name.isEmpty() && !type.equals("subquery") && !type.equals("base_table")) {

@@ -14,11 +14,12 @@ import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Lets a statement use times with a zone. The column `time` has nanoseconds and no zone. Beside
-/// such a column, DuckDB drops the offset of a text, and refuses a `TIMESTAMPTZ`. So this changes
-/// the syntax tree to have these times in UTC.
+/// Lets a statement use timestamps with a time zone. The `time` column has nanosecond precision and
+/// no zone. When such a column is combined with other times, DuckDB ignores the offset in a string
+/// literal, and rejects a `TIMESTAMPTZ`. This class therefore rewrites the syntax tree to express
+/// those times in UTC.
 ///
-/// Owner: one statement.
+/// Owner: one statement; an instance is not reused.
 final class SqlTimes {
   private static final Pattern WITH_OFFSET =
       Pattern.compile(
@@ -42,13 +43,14 @@ final class SqlTimes {
   private final Database database;
   private final Set<String> textColumns;
 
-  /// @param textColumns their labels in lower case. A text beside one of them stays as it is
+  /// @param textColumns the lowercase labels of the string columns. A literal in an expression with
+  ///   one of these columns is left unchanged
   SqlTimes(Database database, Set<String> textColumns) {
     this.database = database;
     this.textColumns = textColumns;
   }
 
-  /// @param parsed the syntax tree of the statement, which this changes
+  /// @param parsed the statement's syntax tree, which this method modifies
   String inUtc(String sql, JsonNode parsed) throws SQLException {
     JsonNode before = parsed.deepCopy();
     mend(parsed, false);
@@ -56,7 +58,7 @@ final class SqlTimes {
     return dropZones(parsed) && mixesZones(rewritten) ? written(parsed) : rewritten;
   }
 
-  /// @param isTime whether a text in this place is read as a time
+  /// @param isTime whether a string literal at this position is read as a time
   private void mend(JsonNode node, boolean isTime) throws SQLException {
     if (isTime
         && node.path("literal") instanceof ObjectNode literal
@@ -98,7 +100,7 @@ final class SqlTimes {
         && (textColumns.contains(column(node)) || node.valueStream().anyMatch(this::hasText));
   }
 
-  /// @return whether there were any
+  /// @return whether any expression with a time zone was found and cast to `TIMESTAMP`
   private boolean dropZones(JsonNode node) throws SQLException {
     if (GIVING_ZONES.contains(function(node))
         || type(node).matches("timestamp(tz.*| with time zone)")) {
@@ -112,12 +114,13 @@ final class SqlTimes {
     return found;
   }
 
-  /// Tries it on another connection, because an error can end a transaction.
+  /// Whether DuckDB rejects the statement for mixing times with and without a zone. The check uses
+  /// another connection, because an error can abort a transaction.
   private boolean mixesZones(String sql) {
     try (Database other = database.another()) {
       other.run("DESCRIBE FROM query(" + Database.text(sql) + ")");
       return false;
-    } catch (SQLException e) { // any other error comes again when the statement runs
+    } catch (SQLException e) { // any other error recurs when the statement runs
       return Database.problem(e).matches(".*(WITH TIME ZONE|TIMESTAMPTZ).*");
     }
   }

@@ -4,23 +4,25 @@ import io.relais.telemetry.history.Curves;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// SQL that finds the changes of a state, with their exact times.
+/// Builds SQL that finds the changes of a state, with their exact times.
 ///
-/// Limits: a step returns its first [#FIRST_CHANGES] changes, the first change to each further
-/// value, and its last change. So a rare state is returned however short it was, and the size of
-/// the result does not depend on how often the state changes. In a step with more than
-/// [#VALUES_MAX] values, such as timestamps, only the first changes and the last are returned.
+/// Limits: each step returns its first [#FIRST_CHANGES] changes, the first change to each other
+/// value, and its last change. So a rare state is returned no matter how briefly it lasted, and the
+/// size of the result does not depend on how often the state changes. If a step has more than
+/// [#VALUES_MAX] distinct values, such as timestamps, only its first changes and its last change
+/// are returned.
 final class StateChanges {
   private static final int FIRST_CHANGES = 6;
   private static final int VALUES_MAX = 12;
 
   private StateChanges() {}
 
-  /// A statement with the columns `series`, `at_nanos`, `number`, `text` and `omits`. The last is
-  /// true if changes between the row and the next one are left out.
+  /// Returns a statement with the columns `series`, `at_nanos`, `number`, `text` and `omits`.
+  /// `omits` is true if changes between this row and the next are left out.
   ///
   /// @param values a table with the columns `series`, `time`, `number`, `text` and `omits`
-  /// @param gaps the state is unknown after each, so the next report counts as a change
+  /// @param gaps the gaps in the history. The state is unknown after a gap, so the next value
+  ///   counts as a change
   static String of(String values, Steps steps, List<Curves.Gap> gaps) {
     String followsGap =
         gaps.stream()
@@ -52,9 +54,11 @@ FROM kept
         .formatted(values, steps.local(), followsGap, FIRST_CHANGES, VALUES_MAX);
   }
 
-  /// A statement with the first and last value of each summary, for the table that [#of] reads.
+  /// Returns a statement with the first and last value of each summary, for the table that [#of]
+  /// reads.
   ///
-  /// @param summaries a table with a WHERE clause, of the summaries whose points have expired
+  /// @param summaries a table name followed by a WHERE clause, which selects summaries whose points
+  ///   have expired
   static String ofSummaries(String summaries) {
     return
 """

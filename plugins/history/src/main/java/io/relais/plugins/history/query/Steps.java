@@ -12,13 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Says in SQL where the step of a point begins. It spells out the changes of summer time in the
-/// range, so that the database needs no calendar for each row.
+/// Builds SQL that computes the start of the step (time bucket) that contains a point. The daylight
+/// saving time transitions in the range are written into the SQL, so that the database needs no
+/// calendar lookup per row.
 final class Steps {
   private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
   private static final long WEEK_NANOS = TimeUnit.DAYS.toNanos(7);
 
-  /// 1970 began three days after a Monday.
+  /// The epoch, 1 January 1970, is three days after a Monday.
   private static final long MONDAY_NANOS = TimeUnit.DAYS.toNanos(3);
 
   private final Query query;
@@ -30,11 +31,13 @@ final class Steps {
     this.query = query;
     step = TimeUnit.MILLISECONDS.toNanos(query.stepMillis());
     ZoneRules rules = requireNonNullElse(query.zone(), ZoneOffset.UTC).getRules();
-    long margin = query.stepMonths() > 0 ? 3 * TimeRange.DAY : TimeRange.HOUR; // months differ
+    // months differ in length
+    long margin = query.stepMonths() > 0 ? 3 * TimeRange.DAY : TimeRange.HOUR;
     Instant from =
         Instant.ofEpochMilli(Math.max(0, query.fromMillis() - query.stepMillis() - margin));
     first = rules.getOffset(from);
-    // Short steps keep one offset, so that the hour that comes twice has its own steps.
+    // Steps of up to an hour use a single offset, so that the hour that repeats when the clocks go
+    // back gets separate steps.
     for (ZoneOffsetTransition change = step > HOUR_NANOS ? rules.nextTransition(from) : null;
         change != null && change.getInstant().toEpochMilli() < query.belowMillis();
         change = rules.nextTransition(change.getInstant())) {
@@ -42,7 +45,8 @@ final class Steps {
     }
   }
 
-  /// The beginning of the step of the column `time`, in nanoseconds of local time.
+  /// Returns an expression for the start of the step that contains the `time` column, in
+  /// nanoseconds of local time.
   String local() {
     String local = "epoch_ns(time) + " + offset("epoch_ns(time)", false);
     if (query.stepMonths() > 0) {
@@ -53,7 +57,8 @@ final class Steps {
     return "(%1$s + %2$s) // %3$s * %3$s - %2$s".formatted(local, shift, step);
   }
 
-  /// The beginning of the step after a result of [#local], also in local time.
+  /// Given a result of [#local], returns an expression for the start of the next step, also in
+  /// local time.
   String next(String column) {
     return query.stepMonths() > 0
         ? "epoch_ns(make_timestamp(%s // 1000) + to_months(%s))"
@@ -73,7 +78,7 @@ final class Steps {
                         && change.getInstant().toEpochMilli() % bucketMillis == 0);
   }
 
-  /// Takes a result of [#local] back to UTC.
+  /// Returns an expression that converts a result of [#local] back to UTC.
   String utc(String column) {
     return column + " - (" + offset(column, true) + ")";
   }

@@ -19,14 +19,16 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Runs SQL that users have written. A read-only transaction is not enough, because `COMMIT; DELETE
-/// ...` would leave it. So the parser of DuckDB must first confirm that the text is one SELECT.
+/// Runs SQL that users have written. A read-only transaction is not enough protection, because
+/// `COMMIT; DELETE ...` would escape it. So DuckDB's parser must first confirm that the SQL is a
+/// single SELECT.
 ///
-/// Limits: [#ROWS_MAX], [#BYTES_MAX] and [#VALUE_CHARS_MAX] for an answer.
+/// Limits: a result is limited by [#ROWS_MAX], [#BYTES_MAX] and [#VALUE_CHARS_MAX].
 final class UserSql {
   private static final int SQL_CHARS_MAX = 20_000;
 
-  /// The parser needs time and memory with the square of their number, and cannot be cancelled.
+  /// The parser's time and memory grow quadratically with the number of parentheses, and parsing
+  /// cannot be cancelled.
   private static final int PARENTHESES_MAX = 200;
 
   private static final int ROWS_MAX = 10_000;
@@ -39,7 +41,7 @@ final class UserSql {
 
   private UserSql() {}
 
-  /// @return a statement with the same result that can be a part of another one
+  /// @return an equivalent statement that can be used as a subquery
   static String checked(Catalog catalog, Database database, String sql) throws SQLException {
     if (sql.length() > SQL_CHARS_MAX || sql.indexOf('\0') >= 0) {
       throw new QueryException(
@@ -96,7 +98,7 @@ final class UserSql {
               : "left((%s)::VARCHAR, %s)".formatted(column.value(), VALUE_CHARS_MAX));
       sizes.add(column.place);
     }
-    // The database cuts the result, because its memory limit does not count results.
+    // Truncate the result inside DuckDB, because its memory limit does not cover results.
     String rows = "SELECT %s FROM (%s) LIMIT %s".formatted(values, select, ROWS_MAX + 1);
     String size = "(" + sizes + " + " + 24 * columns.size() + ")";
     return database.read(
@@ -105,7 +107,7 @@ final class UserSql {
         found -> read(columns.stream().map(Described::name).toList(), found));
   }
 
-  /// @param place like `#1`
+  /// @param place the positional reference to the column, such as `#1`
   record Described(String place, String name, String type) {
     String value() {
       return type.matches("TIMESTAMP[A-Z_ ]*")

@@ -14,31 +14,34 @@ import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes the data of one measurement that is older than its [Retention], and turns points into
-/// [Quarters] first if those are kept longer. Each step is one short transaction that leaves the
-/// tables consistent, so new points can be written between steps, and a restart loses no progress.
+/// Deletes the data of one measurement that is older than its [Retention]. If summaries are kept
+/// longer than points, the points are first summarized into [Quarters]. Each step is one short
+/// transaction that leaves the tables consistent, so new points can be written between steps, and a
+/// restart loses no progress.
 ///
-/// Owner: the writer of the history. Any thread may call [#knownPending] and [#hasCounted].
+/// Owner: the history's writer. Any thread may call [#knownPending] and [#hasCounted].
 public final class Expiry {
-  /// A step can be this large to keep a quarter of an hour in one piece.
+  /// A step may grow to this many values, to avoid splitting a 15-minute summary interval.
   private static final long QUARTER_VALUES_MAX = 10 * Slice.VALUES;
 
-  /// A batch with this many expired points is taken for a part of an import.
+  /// A batch with at least this many expired points is assumed to be part of an import.
   private static final int IMPORTED_POINTS_MIN = 100;
 
   private static final long PAUSE_MILLIS = 10_000;
 
-  /// A device that keeps sending old points must not stop the expiry.
+  /// The maximum total pause, so that a device that keeps sending old points cannot stop the
+  /// expiry.
   private static final long PAUSES_MILLIS_MAX = TimeRange.HOUR;
 
-  /// The first times that stay.
+  /// The oldest times that are kept, for points and for summaries.
   private record Cutoff(long points, long summaries) {
     static Cutoff of(RetentionPolicy policy, long nowMillis) {
       return new Cutoff(
           oldest(nowMillis, policy.pointMillis()), oldest(nowMillis, policy.summaryMillis()));
     }
 
-    /// Moves once an hour, or more often if the retention is short.
+    /// Returns the oldest time to keep. It advances once per hour, or more often if the retention
+    /// is short.
     private static long oldest(long nowMillis, long retentionMillis) {
       long unit = TimeRange.MINUTE;
       if (retentionMillis >= 10 * TimeRange.QUARTER) {
@@ -58,7 +61,7 @@ public final class Expiry {
   private final SummaryCache cache;
   private final Database.Work removeEmptySeries;
   private @Nullable Cutoff finished;
-  private long doneBelowMillis; // in the current round
+  private long doneBelowMillis; // progress of the current round
   private long pausedUntilSteadyMillis = Long.MIN_VALUE;
   private long pauseLimitMillis = Long.MAX_VALUE;
   private @Nullable Delay counted;
@@ -80,8 +83,9 @@ public final class Expiry {
     this.removeEmptySeries = removeEmptySeries;
   }
 
-  /// Waits for the end of an import of old points. Its later batches would otherwise meet summaries
-  /// of its earlier ones, and count as repeats or delete those summaries.
+  /// Pauses the expiry while old points are being imported. Otherwise, later batches of the import
+  /// would find summaries of its earlier batches, and would count as duplicates or delete those
+  /// summaries.
   public void onWriting(List<Row> rows, RetentionClock clock) {
     RetentionPolicy policy = retention.current();
     if (policy.hasLastingSummaries()) {
@@ -107,7 +111,7 @@ public final class Expiry {
       database.inTransaction(() -> expire(slice.range(), cutoff));
       doneBelowMillis = slice.range().below();
     } else if (doneBelowMillis > 0) {
-      doneBelowMillis = 0; // an import may have added older points meanwhile
+      doneBelowMillis = 0; // rescan, because an import may have added older points in the meantime
     } else {
       finish(cutoff);
       finished = cutoff;
@@ -118,7 +122,8 @@ public final class Expiry {
 
   private @Nullable Slice nextSlice(TimeRange expired, Cutoff cutoff) throws SQLException {
     if (cutoff.summaries >= cutoff.points) {
-      return Slice.first(database, measurement, expired, 20 * Slice.VALUES); // deleting is quick
+      // deleting without summarizing is fast
+      return Slice.first(database, measurement, expired, 20 * Slice.VALUES);
     }
     Slice slice = Slice.first(database, measurement, expired, Slice.VALUES);
     if (slice == null) {
@@ -136,7 +141,8 @@ public final class Expiry {
     var summarized = new TimeRange(Math.max(range.from(), cutoff.summaries), range.below());
     if (!summarized.isEmpty()) {
       Quarters.add(database, measurement, summarized);
-      // After a start, the latest values of the newest chunk are read from its points.
+      // Store the latest values, because at startup those of the newest chunk are read from its
+      // points, which are deleted here.
       if (measurement.series.values().stream()
           .flatMap(series -> series.values().stream())
           .anyMatch(value -> summarized.containsNanos(value.timeNanos()))) {
@@ -168,15 +174,16 @@ public final class Expiry {
     return pending;
   }
 
-  /// Whether [#knownPending] takes this retention into account.
+  /// Whether [#knownPending] takes the given retention into account.
   ///
-  /// @param rulePolicy null: the measurement has no rule
+  /// @param rulePolicy the retention of the measurement's rule, or null if it has no rule
   public boolean hasCounted(@Nullable RetentionPolicy rulePolicy) {
     RetentionPolicy policy = countedRetention;
     return policy != null && (rulePolicy == null || rulePolicy.equals(policy));
   }
 
-  /// Counts what only a delay keeps, if the cutoffs have moved since the last time.
+  /// Counts the data that is kept only because its deletion is delayed. It recounts only if the
+  /// cutoffs have moved since the last call.
   public void countPending(RetentionClock clock) throws SQLException {
     boolean isClockUnconfirmed = clock.needsConfirmation();
     Long due = isClockUnconfirmed ? null : retention.dueMillis();

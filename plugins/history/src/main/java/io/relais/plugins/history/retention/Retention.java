@@ -6,10 +6,10 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/// How long a measurement keeps its data. If the retention becomes shorter, the previous one still
-/// applies for [#DELAY_MILLIS], so that a mistake can be undone.
+/// How long a measurement keeps its data. If the retention is shortened, a hold keeps the previous
+/// retention in effect for [#DELAY_MILLIS], so that a mistake can be undone.
 ///
-/// Owner: the writer of the history.
+/// Owner: the history's writer.
 public final class Retention {
   static final long DELAY_MILLIS = 7 * TimeRange.DAY;
 
@@ -20,7 +20,7 @@ public final class Retention {
   private RetentionPolicy wanted;
   private @Nullable Hold hold;
 
-  /// @param row of `relais.measurements`, with its summary retention and its hold
+  /// @param row a row of `relais.measurements`, joined with its summary retention and its hold
   public Retention(Database database, ResultSet row) throws SQLException {
     this.database = database;
     measurement = row.getInt("id");
@@ -35,12 +35,12 @@ public final class Retention {
     }
   }
 
-  /// What the rule says.
+  /// Returns the retention that the rule specifies.
   public RetentionPolicy wanted() {
     return wanted;
   }
 
-  /// What applies now.
+  /// Returns the retention that is in effect now, which is longer than the rule's during a hold.
   public RetentionPolicy current() {
     return hold == null
         ? wanted
@@ -51,7 +51,7 @@ public final class Retention {
             wanted.isDatabase());
   }
 
-  /// When the wanted retention begins to apply; null: it applies already.
+  /// Returns when the rule's retention takes effect, or null if it is already in effect.
   @Nullable Long dueMillis() {
     return hold == null ? null : hold.untilMillis;
   }

@@ -5,34 +5,36 @@ import io.relais.plugins.history.duckdb.TimeRange;
 import java.sql.SQLException;
 import java.util.function.LongSupplier;
 
-/// The time by which points expire. It advances while the node runs, is stored in the history, and
-/// follows a jump of the system clock only with care. So a wrong clock does not delete the history.
+/// The clock that determines when points expire. It advances while the node runs, is stored in the
+/// history, and follows a jump of the system clock only after a delay. A wrong system clock
+/// therefore does not delete the history.
 ///
-/// A jump ahead, which can also be the time for which the node was stopped, counts after the node
-/// has run with it for a day. Beyond [#FOLLOWED_MILLIS_MAX], it counts only if an operator confirms
-/// it.
+/// A forward jump, which may also be the time during which the node was stopped, is accepted after
+/// the node has run with the new time for a day. A jump of more than [#FOLLOWED_MILLIS_MAX] is
+/// accepted only if an operator confirms it.
 ///
-/// Owner: the writer of the history. Any thread may call [#wallMillis] and [#steadyMillis].
+/// Owner: the history's writer. Any thread may call [#wallMillis] and [#steadyMillis].
 public final class RetentionClock {
   private static final long TOLERANCE_MILLIS = 10 * TimeRange.MINUTE;
   private static final long DOUBT_MILLIS = TimeRange.DAY;
   private static final long FOLLOWED_MILLIS_MAX = 30 * TimeRange.DAY;
 
-  /// A clock that is behind deletes nothing, and has usually just not been set yet.
+  /// The delay before a backward jump is accepted. It is long, because a clock that is behind
+  /// deletes nothing, and usually just has not been set yet.
   private static final long DOUBT_BEHIND_MILLIS = 30 * TimeRange.DAY;
 
   private static final long STORE_INTERVAL_MILLIS = TimeRange.HOUR;
 
   private final LongSupplier wallMillis;
   private final LongSupplier steadyMillis;
-  private long wall; // at the last update
+  private long wall; // the system time at the last update
   private long steady;
   private long trusted;
-  private long doubtedJump; // 0: none
-  private long doubtedSince; // in trusted time
+  private long doubtedJump; // the jump that has not been accepted yet, or 0
+  private long doubtedSince; // when the jump was noticed, in trusted time
   private long stored;
 
-  /// @param steadyMillis a clock that nobody sets
+  /// @param steadyMillis a monotonic clock
   public RetentionClock(LongSupplier wallMillis, LongSupplier steadyMillis) {
     this.wallMillis = wallMillis;
     this.steadyMillis = steadyMillis;
@@ -48,8 +50,8 @@ public final class RetentionClock {
     return steadyMillis.getAsLong();
   }
 
-  /// Continues from the time in a history. One of an earlier version has only the arrival time of
-  /// its last message.
+  /// Resumes from the time that is stored in the history. A history from an earlier version has
+  /// only the arrival time of its last message.
   public void restore(Database database) throws SQLException {
     steady = steadyMillis();
     trusted =
@@ -83,7 +85,7 @@ public final class RetentionClock {
     stored = trusted;
   }
 
-  /// Reads the clocks.
+  /// Reads both clocks, and advances the trusted time.
   public void update() {
     long passed = steadyMillis() - steady;
     steady += passed;
@@ -97,7 +99,7 @@ public final class RetentionClock {
       doubtedSince = trusted;
     } else if (!needsConfirmation()
         && trusted - doubtedSince >= (jump > 0 ? DOUBT_MILLIS : DOUBT_BEHIND_MILLIS)) {
-      // A further jump since the doubt began has to wait for its own day.
+      // Accept only the original jump. Any further jump since then must wait for its own day.
       trusted += jump > 0 ? Math.min(jump, doubtedJump) : Math.max(jump, doubtedJump);
       doubtedJump = 0;
     }
@@ -112,12 +114,13 @@ public final class RetentionClock {
     return wall - trusted > FOLLOWED_MILLIS_MAX;
   }
 
-  /// The time from which a retention is counted back.
+  /// Returns the current time from which a retention period is counted backwards.
   public long millis() {
     return Math.min(wall, trusted);
   }
 
-  /// The time from which a delay is counted, so that no jump of the clock makes it shorter.
+  /// Returns the current time from which a delay is counted, chosen so that no clock jump can
+  /// shorten the delay.
   public long latestMillis() {
     return Math.max(wall, trusted);
   }

@@ -1,8 +1,8 @@
 package io.relais.plugins.history.retention;
 
-/// What a rule says about its measurement.
+/// The settings of a rule that apply to its measurement.
 ///
-/// @param summaryMillis how long summaries stay, which is at least as long as the points
+/// @param summaryMillis how long summaries are kept, which is at least as long as the points
 /// @param repeatsValues see `DuplicatePointFilter`
 public record RetentionPolicy(
     long pointMillis, long summaryMillis, boolean repeatsValues, boolean isDatabase) {

@@ -19,14 +19,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The summaries that outlive their points: one for each number field, series and quarter of an
-/// hour, because every local day begins with such a quarter. They cover only deleted points.
+/// The 15-minute summaries that outlive their points. There is one per numeric field, series and
+/// quarter hour, because in every time zone a day starts on a quarter hour. They cover only deleted
+/// points.
 public final class Quarters {
   private static final String QUARTER = "epoch_ns(time) // 900000000000";
 
   private Quarters() {}
 
-  /// Summarizes the points in a range, unless they lie within a summary. Those came a second time.
+  /// Summarizes the points in a range. Points within an existing summary are skipped as duplicates.
   public static void add(Database database, StoredMeasurement measurement, TimeRange range)
       throws SQLException {
     measurement.onQuartersAdded();
@@ -54,7 +55,7 @@ ANTI JOIN (SELECT slot, series, since, time, %1$s AS quarter FROM %3$s WHERE %4$
     }
   }
 
-  /// The table, with the columns of the current format.
+  /// Returns the table of these summaries, with all columns of the current format.
   public static String withAllColumns(StoredMeasurement measurement) {
     return measurement.tables.hasOldFormat
         ? "(SELECT *, NULL::DOUBLE AS second_oldest, NULL::DOUBLE AS second_newest, NULL::DOUBLE AS area FROM %s)"
@@ -62,7 +63,7 @@ ANTI JOIN (SELECT slot, series, since, time, %1$s AS quarter FROM %3$s WHERE %4$
         : measurement.quarters();
   }
 
-  /// Deletes the summaries that cover the values of some rows.
+  /// Deletes the summaries that cover any value in the given rows.
   public static void deleteCovering(
       Database database, StoredMeasurement measurement, List<Row> rows) throws SQLException {
     List<Integer> series = new ArrayList<>();
@@ -89,9 +90,10 @@ WHERE %s AND series = s AND slot = f AND %s = t // 900000000000 AND t BETWEEN ep
         times.toString());
   }
 
-  /// Leaves out the values that [#add] would. Until then, they would count beside their summaries.
+  /// Returns the rows without the values that an existing summary already covers. [#add] would skip
+  /// those values later, but until then, queries would count them in addition to their summaries.
   ///
-  /// @param onReduced runs for each row that loses a value
+  /// @param onReduced called for each row that loses a value
   public static List<Row> uncovered(
       Database database,
       StoredMeasurement measurement,
@@ -102,7 +104,8 @@ WHERE %s AND series = s AND slot = f AND %s = t // 900000000000 AND t BETWEEN ep
     if (rows.stream().noneMatch(Row::isLate)) {
       return rows;
     }
-    // Not the retention, because that may have become longer since the summaries were made.
+    // Use the time of the newest summary rather than the retention, which may have been extended
+    // since the summaries were created.
     long newestNanos =
         database.number(
             "SELECT epoch_ns(time) FROM %s ORDER BY time DESC LIMIT 1"
@@ -138,7 +141,7 @@ WHERE %s AND series = s AND slot = f AND %s = t // 900000000000 AND t BETWEEN ep
     return uncovered;
   }
 
-  /// The indexes of the points from which [#uncovered] would leave out a value.
+  /// Returns the indexes of the points from which [#uncovered] would remove a value.
   public static BitSet findCovered(
       Database database, StoredMeasurement measurement, List<Point> points) throws SQLException {
     Map<Integer, Moment> moments = new HashMap<>();

@@ -10,18 +10,19 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
-/// The time ranges of a measurement in which its [SummaryCache] is up to date.
+/// The time ranges (spans) of a measurement in which its [SummaryCache] is up to date.
 ///
-/// Owner: the thread that has read it.
+/// Owner: the thread that loaded it.
 public final class Spans {
-  /// Which summaries a span has.
+  /// Describes the summaries of a span.
   ///
-  /// @param millis the size of their buckets; 0: it has too few points for summaries
-  /// @param withHours whether it has a second set with buckets of an hour, for long steps
+  /// @param millis the bucket size, or 0 if the span has too few points for summaries
+  /// @param withHours whether the span has a second set of summaries with one-hour buckets, for
+  ///   queries with long steps
   record Buckets(long millis, boolean withHours) {
     static final Buckets NONE = new Buckets(0, false);
 
-    /// No summary has values from both sides of a multiple of this.
+    /// Returns the largest bucket size. No summary crosses a multiple of this size.
     private long largestMillis() {
       return withHours || millis == 0 ? TimeRange.HOUR : millis;
     }
@@ -29,7 +30,7 @@ public final class Spans {
 
   /// A range in which a query can read summaries.
   ///
-  /// @param isOfHours whether these are the second set of their span
+  /// @param isOfHours whether to read the span's second set of summaries, with one-hour buckets
   public record Part(TimeRange range, boolean isOfHours) {}
 
   private record Span(long from, long below, Buckets buckets) {}
@@ -88,9 +89,10 @@ public final class Spans {
     add(gap, after == null ? Buckets.NONE : after.buckets);
   }
 
-  /// Removes the bucket that contains a time, or a whole hour where there are no summaries.
+  /// Invalidates the bucket that contains the given time, or the whole hour if the span has no
+  /// summaries.
   ///
-  /// @return whether a span had this time
+  /// @return whether a span contained the time
   boolean removeBucketAt(long millis) {
     Map.Entry<Long, Span> floor = byStart.floorEntry(millis);
     if (floor == null || floor.getValue().below <= millis) {
@@ -104,9 +106,10 @@ public final class Spans {
     return true;
   }
 
-  /// Removes the bucket whose summaries can have values from both sides of a time.
+  /// Invalidates the bucket whose summaries may contain values from both before and after the given
+  /// time.
   ///
-  /// @return whether there was one
+  /// @return whether there was such a bucket
   boolean removeBucketAcross(long millis) {
     Map.Entry<Long, Span> before = byStart.lowerEntry(millis);
     return before != null
@@ -115,7 +118,8 @@ public final class Spans {
         && removeBucketAt(millis);
   }
 
-  /// The first range at or after a time that no span covers. The last one has no end.
+  /// Returns the first range at or after the given time that no span covers. The last gap is
+  /// unbounded.
   TimeRange firstGap(long millis) {
     long from = millis;
     for (Span span : from(millis)) {
@@ -127,9 +131,9 @@ public final class Spans {
     return new TimeRange(from, TimeRange.ALL.below());
   }
 
-  /// The parts of a range that whole summaries cover, in order.
+  /// Returns the parts of a range that are covered by complete summaries, in order.
   ///
-  /// @param fits says whether summaries with a bucket size are of use
+  /// @param fits tests whether summaries with the given bucket size are usable
   public List<Part> summarized(TimeRange range, LongPredicate fits) {
     List<Part> parts = new ArrayList<>();
     for (Span span : from(range.from())) {

@@ -4,11 +4,11 @@ import io.relais.plugins.history.table.StoredMeasurement;
 import java.sql.SQLException;
 import org.duckdb.DuckDBAppender;
 
-/// Appends the rows of the [SummaryCache] for one size of bucket. It computes the same values as
-/// `Summaries.of`, in a quarter of the time, and several builders can share one pass over the
+/// Appends the rows of the [SummaryCache] for one bucket size. It computes the same values as
+/// `Summaries.of` in a quarter of the time, and several builders can share one pass over the
 /// points.
 ///
-/// Owner: the writer of the history, for one pass.
+/// Owner: the history's writer, for one pass.
 final class SummaryBuilder {
   private final DuckDBAppender rows;
   private final StoredMeasurement measurement;
@@ -31,7 +31,7 @@ final class SummaryBuilder {
   private double secondNewest;
   private double thirdNewest;
   private double area;
-  private double increase; // without the step to the newest value, which may turn out to be a dip
+  private double increase; // excludes the step to the newest value, which may turn out to be a dip
 
   SummaryBuilder(
       DuckDBAppender rows, StoredMeasurement measurement, long bucketMillis, boolean isOfHours) {
@@ -92,7 +92,8 @@ final class SummaryBuilder {
     count = 0;
   }
 
-  /// What a counter has counted up to the newest value. See `Summaries.increase`.
+  /// Returns the counter's increase from the previous good value to the newest value. See
+  /// `Summaries.increase`.
   private double lastStep() {
     double before =
         count > 2 && isDip(thirdNewest, secondNewest, newest) ? thirdNewest : secondNewest;

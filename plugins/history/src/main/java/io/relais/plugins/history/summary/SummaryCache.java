@@ -18,27 +18,29 @@ import org.duckdb.DuckDBAppender;
 import org.jspecify.annotations.Nullable;
 
 /// Summarizes the points of a measurement, so that queries over long ranges are fast. The summaries
-/// are only a cache: [Spans] says where they are valid, and queries read the points everywhere
+/// are only a cache: [Spans] records where they are valid, and queries read the points everywhere
 /// else.
 ///
-/// Each span gets the shortest buckets in which a summary stands for [#VALUES_PER_SUMMARY] values.
-/// So the summaries are always much smaller than the points, and slow sensors have none. Where the
-/// buckets are shorter than an hour, a second set for whole hours serves the long steps.
+/// Each span uses the shortest buckets in which a summary covers at least [#VALUES_PER_SUMMARY]
+/// values. The summaries are therefore always much smaller than the points, and slow sensors have
+/// none. If the buckets are shorter than an hour, a second set of hourly summaries serves queries
+/// with long steps.
 ///
-/// Owner: the writer of the history.
+/// Owner: the history's writer.
 public final class SummaryCache {
   private static final int VALUES_PER_SUMMARY = 50;
 
-  /// Queries read so few points quickly, so they are no reason for a transaction.
+  /// The minimum number of points worth summarizing. Queries read fewer points quickly, so those do
+  /// not justify a transaction.
   private static final int POINTS_MIN = 5_000;
 
-  /// A late point that spoils a bucket counts like this many new points.
+  /// A late point that invalidates a bucket counts as this many new points.
   private static final int POINTS_PER_SPOILED_BUCKET = 500;
 
-  /// With fewer points in a minute, short steps are fast enough without buckets of a minute.
+  /// Below this rate, queries with short steps are fast enough without one-minute buckets.
   private static final int BUSY_POINTS_PER_MINUTE = 700;
 
-  /// Points can be this late without spoiling a summary.
+  /// Points can arrive this late without invalidating a summary.
   private static final long SETTLING_MILLIS = 2 * TimeRange.MINUTE;
 
   private static final long PAUSE_BETWEEN_PASSES_MILLIS = 10_000;
@@ -47,8 +49,8 @@ public final class SummaryCache {
   private final Database database;
   private final StoredMeasurement measurement;
   private final Spans spans;
-  private long newPoints = POINTS_MIN; // since the last pass began
-  private long passMillis = NO_PASS; // how far the current pass over the gaps has come
+  private long newPoints = POINTS_MIN; // points written since the last pass began
+  private long passMillis = NO_PASS; // the time that the current pass over the gaps has reached
   private long lastPassMillis;
 
   public SummaryCache(Database database, StoredMeasurement measurement) throws SQLException {
@@ -57,7 +59,7 @@ public final class SummaryCache {
     spans = measurement.tables.hasOldFormat ? new Spans() : Spans.read(database, measurement.id);
   }
 
-  /// Call this in the transaction that stores the rows.
+  /// Must be called in the transaction that stores the rows.
   public void onWritten(List<Row> rows) throws SQLException {
     int invalidated = 0;
     long previousMillis = -1;
@@ -72,9 +74,9 @@ public final class SummaryCache {
     }
   }
 
-  /// Call this in the transaction that deletes values.
+  /// Must be called in the transaction that deletes values.
   ///
-  /// @param condition selects the deleted series and slots
+  /// @param condition an SQL condition that selects the deleted series and slots
   public void onDeleted(TimeRange range, String condition) throws SQLException {
     measurement.delete(database, measurement.tables.cache(), condition + " AND " + range.sql());
     boolean cutsAtStart = spans.removeBucketAcross(range.from());
@@ -121,7 +123,9 @@ public final class SummaryCache {
     return true;
   }
 
-  /// The current hour waits until it is over, unless it has more than a slice of points.
+  /// Returns the next slice of the newest gap, or null if there is too little to summarize. The
+  /// current hour is not summarized until it is over, unless it has more points than fit in one
+  /// slice.
   private @Nullable Slice sliceOfNewest(TimeRange settled) throws SQLException {
     Slice slice = Slice.first(database, measurement, settled, Slice.VALUES);
     if (slice == null || slice.range().below() < settled.below()) {
@@ -132,7 +136,7 @@ public final class SummaryCache {
     return points < POINTS_MIN ? null : new Slice(hours, slice.firstMillis(), points);
   }
 
-  /// @param slice null: the gap has no points
+  /// @param slice the slice to summarize, or null if the gap has no points
   private void summarize(TimeRange gap, @Nullable Slice slice) throws SQLException {
     TimeRange range = slice == null ? gap : slice.range();
     Spans.Buckets buckets = slice == null ? Spans.Buckets.NONE : buckets(slice);

@@ -1,9 +1,9 @@
 package io.relais.plugins.history.table;
 
-/// How much more all measurements together may add. Publishers choose tags and fields, so these
-/// need limits.
+/// The remaining budget of series, columns and heap that all measurements share. Publishers choose
+/// the tags and fields, so their growth must be limited.
 ///
-/// Owner: the writer of the history.
+/// Owner: the history's writer.
 public final class CardinalityBudget {
   public long series;
   long columns;
@@ -22,14 +22,15 @@ public final class CardinalityBudget {
     heapBytesMax = heapBytes;
   }
 
-  /// Subtracts what a measurement has.
+  /// Subtracts a measurement's usage from this budget.
   public void take(StoredMeasurement measurement) {
     add(measurement, -1);
   }
 
-  /// The room of one measurement, which must be [taken][#take] again after it has grown. It can
-  /// have a hundredth of the series and of the heap, and a fiftieth of the columns, even if others
-  /// have taken everything. A small one can have less, and its columns do not count.
+  /// Returns the budget within which one measurement may grow. Afterwards, the caller must
+  /// [subtract][#take] the measurement's usage from this budget again. A measurement is guaranteed
+  /// a hundredth of the series and heap, and a fiftieth of the columns, even if others have used up
+  /// the budget. A small measurement has a smaller guarantee, and its columns do not count.
   public CardinalityBudget lendTo(StoredMeasurement measurement) {
     add(measurement, 1);
     CardinalityBudget share = withGuaranteedShare(measurement.tables.isShared);
@@ -37,7 +38,7 @@ public final class CardinalityBudget {
     return share;
   }
 
-  /// The room of a measurement that has nothing yet.
+  /// Returns the budget for a measurement that is still empty.
   public CardinalityBudget withGuaranteedShare(boolean isSmall) {
     int parts = isSmall ? 10_000 : 100;
     return new CardinalityBudget(

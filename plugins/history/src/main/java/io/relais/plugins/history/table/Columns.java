@@ -19,10 +19,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
-/// Adds and removes the columns of a measurement, and keeps its view up to date. Names from
+/// Adds and removes the columns of a measurement, and keeps its SQL view up to date. Names from
 /// payloads appear only in the view.
 ///
-/// Owner: the writer of the history. Limits: [#FIELDS_MAX] and [#TAGS_MAX], or in a database
+/// Owner: the history's writer. Limits: [#FIELDS_MAX] and [#TAGS_MAX], or for a database
 /// [#DATABASE_FIELDS_MAX] and [#DATABASE_TAGS_MAX].
 public final class Columns {
   public static final int FIELDS_MAX = 200;
@@ -30,11 +30,12 @@ public final class Columns {
   public static final int DATABASE_FIELDS_MAX = 2_000;
   public static final int DATABASE_TAGS_MAX = 250;
 
-  /// A column in the layout. A flag that is missing is false.
+  /// A column as stored in the measurement's layout. A missing flag means false.
   ///
-  /// @param yields whether this column of texts gives its label to numbers when they come
-  /// @param integer whether it has only integers, and stores them exactly
-  /// @param bool whether all its integers were written as booleans
+  /// @param yields whether this string column gives up its label if numbers arrive later for the
+  ///   same field
+  /// @param integer whether the column contains only integers, and stores them exactly
+  /// @param bool whether all of the column's integers were written as booleans
   private record Stored(
       int slot,
       Column.Kind kind,
@@ -50,11 +51,11 @@ public final class Columns {
   private final Map<String, Column> numbers = new HashMap<>();
   private final Map<String, Column> texts = new HashMap<>();
   private final List<Column> all = new ArrayList<>();
-  private final BitSet yielding = new BitSet(); // by slot
-  private final BitSet integers = new BitSet(); // by slot
-  private final BitSet booleans = new BitSet(); // by slot
+  private final BitSet yielding = new BitSet(); // indexed by slot
+  private final BitSet integers = new BitSet(); // indexed by slot
+  private final BitSet booleans = new BitSet(); // indexed by slot
 
-  /// @param stored as [#store] wrote them
+  /// @param stored the layout as JSON, as written by [#store]
   public Columns(Database database, StoredMeasurement measurement, String stored) {
     this.database = database;
     this.measurement = measurement;
@@ -89,9 +90,10 @@ public final class Columns {
       throws SQLException {
     int before = all.size();
     Set<Column> fractional = new HashSet<>();
-    Set<Column> numeric = new HashSet<>(); // that had only booleans
+    Set<Column> numeric = new HashSet<>(); // boolean columns that now get other values
     for (Point point : points) {
-      // Finding a series is quick if its key is known, and then its tags have their columns.
+      // Skip the tags of an existing series, which already have columns. The lookup is fast if the
+      // series key is known.
       if (!(point.tags() instanceof KeyedTags)
           || measurement.find(Series.key(point.tags())) == null) {
         point.tags().forEach((tag, unused) -> add(Column.Kind.TAG, tag, null, room, isOfDatabase));
@@ -121,8 +123,10 @@ public final class Columns {
         });
   }
 
-  /// @param first the first value of a field; null for a tag
-  /// @return null if there is no room for it
+  /// Returns the column, and creates it if necessary.
+  ///
+  /// @param first the first value of a field, or null for a tag
+  /// @return null if the limits allow no more columns
   private @Nullable Column add(
       Column.Kind kind,
       String name,
@@ -166,7 +170,8 @@ public final class Columns {
     return room.columns > 0 && count < (isTag ? TAGS_MAX : FIELDS_MAX);
   }
 
-  /// `state`, or if that is taken `state_text`, `state_text_2` and so on.
+  /// Returns an unused label, such as `state`, or if that is taken, `state_text`, `state_text_2`
+  /// and so on.
   private String label(Column.Kind kind, String name) {
     Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     taken.add("time");
@@ -178,7 +183,7 @@ public final class Columns {
     return label;
   }
 
-  /// Removes the columns that no series has any more.
+  /// Removes the columns that are no longer used by any series.
   public void narrow() throws SQLException {
     Set<Column> unused = new HashSet<>(all);
     for (StoredSeries series : measurement.series.values()) {
@@ -194,7 +199,7 @@ public final class Columns {
 
   private void remove(Column field) throws SQLException {
     measurement.tables.remove(database, field);
-    // Another field can get this slot.
+    // Delete all data for this slot, because another field may reuse it.
     measurement.delete(database, measurement.tables.cache(), "slot = " + field.slot());
     measurement.delete(database, measurement.tables.quarters(), "slot = " + field.slot());
     database.run(
@@ -261,7 +266,7 @@ public final class Columns {
     };
   }
 
-  /// The value for a column of integers.
+  /// Returns the field's value for an integer column.
   public static long integer(Point.Field field) {
     return field.integer() == null ? (long) field.number() : field.integer();
   }
@@ -270,7 +275,8 @@ public final class Columns {
     return field.text() == null ? Column.Kind.NUMBER : Column.Kind.TEXT;
   }
 
-  /// The value of a column in SQL. Tags need the table of series as `s`.
+  /// Returns the SQL expression for a column's value. For a tag, the series table must be joined as
+  /// `s`.
   public static String sql(Column column) {
     return column.kind() == Column.Kind.TAG
         ? "json_extract_string(s.tags, "

@@ -15,10 +15,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The series of a database that belong to one InfluxDB measurement, with the tags and fields that
-/// they have.
+/// The series of a database that belong to one InfluxDB measurement, with their tags and fields.
 ///
-/// Owner: one query or one check of a write.
+/// Owner: one query, or one check of a write.
 public final class DatabaseMeasurement implements Measurement {
   private final StoredMeasurement database;
   private final String name;
@@ -31,7 +30,7 @@ public final class DatabaseMeasurement implements Measurement {
     this.name = name;
   }
 
-  /// By name.
+  /// Returns the InfluxDB measurements of a database, by name.
   public static Map<String, DatabaseMeasurement> allIn(StoredMeasurement database) {
     Map<String, DatabaseMeasurement> found = new HashMap<>();
     for (StoredSeries series : database.series.values()) {
@@ -46,7 +45,8 @@ public final class DatabaseMeasurement implements Measurement {
     return found;
   }
 
-  /// Where the points of a measurement are, whether it belongs to a database or not.
+  /// Returns the [StoredMeasurement] that holds a measurement's points, whether or not the
+  /// measurement belongs to a database.
   public static StoredMeasurement stored(Measurement measurement) {
     return measurement instanceof DatabaseMeasurement part
         ? part.database

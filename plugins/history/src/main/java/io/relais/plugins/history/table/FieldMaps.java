@@ -13,16 +13,17 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.duckdb.DuckDBAppender;
 
-/// SQL for the three map columns in which a database keeps most of its fields, by slot.
+/// Builds SQL for the three map columns in which a database stores most of its fields, keyed by
+/// slot.
 ///
-/// A database has hundreds of fields, of which each point has a few. With a column for each, DuckDB
-/// would process and log every missing value, which takes kilobytes per point.
+/// A database has hundreds of fields, but each point has only a few. With one column per field,
+/// DuckDB would process and log every missing value, which costs kilobytes per point.
 ///
-/// `numbers` has every number, so a field can change from integer to float without a rewrite.
-/// `integers` has only the integers that a double cannot hold exactly. A map without entries is
-/// NULL.
+/// `numbers` contains every number, so a field can change from integer to float without a rewrite.
+/// `integers` contains only the integers that a double cannot hold exactly. An empty map is stored
+/// as NULL.
 ///
-/// Owner of an instance, which collects the values of a row: the writer of the history.
+/// Owner: an instance collects the values of one row, and belongs to the history's writer.
 public final class FieldMaps {
   static final String NUMBERS = "numbers";
   static final String TEXTS = "texts";
@@ -73,7 +74,7 @@ public final class FieldMaps {
     }
   }
 
-  /// The value of a field, or NULL.
+  /// Returns the SQL expression for a field's value, which is NULL in rows without that field.
   static String value(Column field, boolean isInteger) {
     String key = "[" + field.slot() + "::SMALLINT]";
     if (field.kind() == Column.Kind.TEXT) {
@@ -84,18 +85,18 @@ public final class FieldMaps {
         : NUMBERS + key;
   }
 
-  /// Columns with a row for each entry of a map, named `slot` and `v`.
+  /// Returns the column expressions `slot` and `v`, which produce one row per map entry.
   static String entries(String map) {
     return "unnest(map_keys(%1$s))::INTEGER AS slot, unnest(map_values(%1$s)) AS v".formatted(map);
   }
 
-  /// A condition for the rows that have at least one of the fields.
+  /// Returns an SQL condition for the rows that have at least one of the fields.
   static String hasAny(List<Column> fields) {
     return "coalesce(list_has_any(list_concat(map_keys(numbers), map_keys(texts)), %s), false)"
         .formatted(slots(fields));
   }
 
-  /// Assignments for an UPDATE that removes the values of the fields.
+  /// Returns the assignments for an UPDATE that removes the values of the fields.
   static String clear(List<Column> fields) {
     return Stream.of(NAMES.split(", ", -1))
         .map(
@@ -109,10 +110,10 @@ public final class FieldMaps {
     return "'" + fields.stream().map(Column::slot).toList() + "'::SMALLINT[]";
   }
 
-  /// Reads the columns of [#NAMES] from a row.
+  /// Reads the [#NAMES] columns from a row.
   ///
   /// @param first the index of the first of these columns
-  /// @return the values by slot. An integer is a `Double` if that is exact
+  /// @return the values by slot. An integer is returned as a `Double` if a double holds it exactly
   static Map<Integer, Object> read(ResultSet row, int first) throws SQLException {
     Map<Integer, Object> values = new LinkedHashMap<>();
     for (int index = first; index < first + 3; index++) {

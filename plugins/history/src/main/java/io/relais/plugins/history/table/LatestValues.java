@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.function.Function;
 import org.duckdb.DuckDBAppender;
 
-/// Stores and repairs the latest values of the series in a measurement. A series and a column exist
-/// for as long as they have a latest value. Call the methods in a transaction.
+/// Stores and repairs the latest values of the series in a measurement. A series or column exists
+/// for as long as it has a latest value. The methods must be called in a transaction.
 ///
-/// Owner: the writer of the history.
+/// Owner: the history's writer.
 public final class LatestValues {
   private final Database database;
   private final StoredMeasurement measurement;
@@ -38,10 +38,10 @@ public final class LatestValues {
     }
   }
 
-  /// Reads latest values again from the tables, after values were deleted there. It never assumes
-  /// that nothing else is left: after a wrong clock, the latest value may not have been the newest.
+  /// Reloads latest values from the tables after a deletion. It never assumes that no other values
+  /// remain, because after a wrong clock, the latest value may not have had the newest timestamp.
   ///
-  /// @param deleted where a column may have lost values
+  /// @param deleted returns the time range in which a column may have lost values
   public void repair(Collection<StoredSeries> candidates, Function<Column, TimeRange> deleted)
       throws SQLException {
     boolean hasChanged = false;

@@ -5,9 +5,9 @@ import io.relais.telemetry.history.Column;
 import java.sql.SQLException;
 import java.util.List;
 
-/// The summaries of version 1.1.0: one for each minute of each full chunk of points. They take the
-/// place of the `SummaryCache` until the upgrade of a cluster is finalized, so that a node can
-/// still go back to that version.
+/// The summary format of version 1.1.0: one summary per minute of each full chunk of points. It
+/// replaces the `SummaryCache` until the upgrade of a cluster is finalized, so that a node can
+/// still be rolled back to that version.
 public final class MinuteSummaries {
   static final String COLUMNS =
       "slot INTEGER, series INTEGER, time TIMESTAMP_NS, n INTEGER, newest DOUBLE, total DOUBLE, low DOUBLE, high DOUBLE";
@@ -17,7 +17,8 @@ public final class MinuteSummaries {
   public static void add(Database database, StoredMeasurement measurement, int chunk)
       throws SQLException {
     for (Column column : measurement.columns(Column.Kind.NUMBER)) {
-      // A value that equals the last one is left out, so a minute with one point is small.
+      // A sum, minimum or maximum that equals the newest value is stored as NULL, so a minute with
+      // one point takes little space.
       database.run(
 """
 INSERT INTO %s
@@ -36,13 +37,13 @@ WHERE v IS NOT NULL GROUP BY series, epoch_ns(time) // 60000000000 ORDER BY 2, 3
     }
   }
 
-  /// A statement with the summaries that meet a condition. See `Readings.totals`.
+  /// Returns a statement that selects the summaries that meet a condition. See `Readings.totals`.
   public static String select(StoredMeasurement measurement, String condition) {
     return "SELECT series, time, n, newest, coalesce(total, newest) AS total, coalesce(low, newest) AS low, coalesce(high, newest) AS high FROM %s WHERE %s"
         .formatted(measurement.cache(), condition);
   }
 
-  /// A condition for the points that have no summaries yet.
+  /// Returns an SQL condition for the points that have no summaries yet.
   public static String inNewestChunk(Database database, StoredMeasurement measurement)
       throws SQLException {
     return "chunk = "

@@ -16,7 +16,8 @@ public record Slice(TimeRange range, long firstMillis, long points) {
   private static final long SHORTEST_MILLIS = 1_000;
   private static final long[] UNITS = {TimeRange.HOUR, TimeRange.QUARTER, TimeRange.MINUTE};
 
-  /// Ends at a whole hour, quarter of an hour or minute if the number of values allows it.
+  /// Returns the first slice of a range. It ends on a whole hour, quarter hour or minute if the
+  /// limit on values allows.
   ///
   /// @return null if the range has no points
   public static @Nullable Slice first(

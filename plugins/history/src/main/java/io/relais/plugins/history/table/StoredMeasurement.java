@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The columns and series of one rule's points. `MeasurementWriter` describes how they are stored.
 ///
-/// Owner: the writer of the history. Any thread may read.
+/// Owner: the history's writer. Any thread may read.
 public final class StoredMeasurement implements Measurement {
   private static final int GROUP_SIZE = 5_000;
 
@@ -40,7 +40,8 @@ public final class StoredMeasurement implements Measurement {
   /// Changed only by [#add] and [#remove].
   public final NavigableMap<String, StoredSeries> series = new ConcurrentSkipListMap<>();
 
-  /// Keys share long prefixes, which makes a search in the sorted map slow.
+  /// A hash index of the series. Keys share long prefixes, which makes lookups in the sorted map
+  /// slow.
   private final Map<String, StoredSeries> seriesByKey = new ConcurrentHashMap<>();
 
   private final String name;
@@ -51,7 +52,7 @@ public final class StoredMeasurement implements Measurement {
   private volatile Map<String, Column> numbers = Map.of();
   private volatile Map<String, Column> texts = Map.of();
   private final AtomicReference<@Nullable Boolean> hasQuarters =
-      new AtomicReference<>(); // null: unknown
+      new AtomicReference<>(); // null until it has been checked
 
   public StoredMeasurement(int id, String name, Tables tables) {
     this.tables = tables;
@@ -92,12 +93,12 @@ public final class StoredMeasurement implements Measurement {
     return columns;
   }
 
-  /// In the order of the table.
+  /// Returns the field columns, in table order.
   public List<Column> fields() {
     return columns.stream().filter(column -> column.kind() != Column.Kind.TAG).toList();
   }
 
-  /// @param kind of a field
+  /// @param kind the kind of the field, either `NUMBER` or `TEXT`
   public @Nullable Column column(Column.Kind kind, String field) {
     return (kind == Column.Kind.NUMBER ? numbers : texts).get(field);
   }
@@ -108,7 +109,7 @@ public final class StoredMeasurement implements Measurement {
         .collect(Collectors.toMap(Column::name, column -> column));
   }
 
-  /// How many columns count in the [CardinalityBudget].
+  /// Returns how many columns count toward the [CardinalityBudget].
   int budgetedColumns() {
     if (tables.isShared) {
       return 0;
@@ -135,8 +136,8 @@ public final class StoredMeasurement implements Measurement {
     return integers.contains(field) ? ValueType.INTEGER : ValueType.FLOAT;
   }
 
-  /// Its points, to read from. The columns are `time`, `series`, `chunk`, and [Columns#sql] of at
-  /// least these fields.
+  /// Returns a table expression for reading the points. It has the columns `time`, `series` and
+  /// `chunk`, and a column named by [Columns#sql] for at least each of the given fields.
   public String points(Collection<Column> fields) {
     return points(fields, integers::contains);
   }
@@ -158,8 +159,9 @@ public final class StoredMeasurement implements Measurement {
                 " FROM %s WHERE %s)".formatted(tables.points(), isOwn())));
   }
 
-  /// Tables with the columns `slot`, `series`, `time` and `v`, which together have all numbers in a
-  /// range. If there are [FieldMaps], the last table is theirs.
+  /// Returns table expressions with the columns `slot`, `series`, `time` and `v`, which together
+  /// contain all numbers in a range. If the measurement uses [FieldMaps], the last table contains
+  /// the mapped fields.
   public List<String> numbers(TimeRange range) {
     List<String> found = new ArrayList<>();
     for (Column field : columns(Column.Kind.NUMBER)) {
@@ -177,14 +179,14 @@ public final class StoredMeasurement implements Measurement {
     return found;
   }
 
-  /// The number of points that meet a condition on the table of points.
+  /// Counts the points that meet an SQL condition on the points table.
   public long count(Database database, String condition) throws SQLException {
     return database.number(
         "SELECT count(*) FROM %s WHERE %s AND %s".formatted(tables.points(), isOwn(), condition),
         0);
   }
 
-  /// About how many values the points in a range have, for the size of a [Slice].
+  /// Estimates how many values the points in a range have, for sizing a [Slice].
   long countValues(Database database, TimeRange range, long points) throws SQLException {
     if (!tables.hasMaps()) {
       return points * Math.max(1, fields().size());
@@ -204,7 +206,8 @@ public final class StoredMeasurement implements Measurement {
     return own(tables.quarters());
   }
 
-  /// Spares most queries a statement, because few measurements have `Quarters`.
+  /// Whether the measurement may have `Quarters`. Few do, so the cached result saves most queries a
+  /// statement.
   public boolean mayHaveQuarters(Database database) throws SQLException {
     if (hasQuarters.get() == null) {
       hasQuarters.compareAndSet(
@@ -213,7 +216,7 @@ public final class StoredMeasurement implements Measurement {
     return Boolean.TRUE.equals(hasQuarters.get());
   }
 
-  /// Call this before the transaction that adds quarters commits.
+  /// Must be called before the transaction that adds `Quarters` commits.
   public void onQuartersAdded() {
     hasQuarters.set(true);
   }
@@ -222,7 +225,8 @@ public final class StoredMeasurement implements Measurement {
     return tables.isShared ? "(SELECT * FROM %s WHERE owner = %s)".formatted(table, id) : table;
   }
 
-  /// Ends the values of a new summary.
+  /// Returns the SQL to append to the select list of a new summary: the `owner` column if the
+  /// tables are shared, and otherwise nothing.
   String andOwner() {
     return tables.isShared ? ", " + id + " AS owner" : "";
   }
@@ -231,7 +235,8 @@ public final class StoredMeasurement implements Measurement {
     database.delete(table, condition + " AND " + isOwn());
   }
 
-  /// A condition for the rows of this measurement in its tables.
+  /// Returns an SQL condition that selects this measurement's rows in its tables, which may be
+  /// shared.
   public String isOwn() {
     return tables.isShared ? "owner = " + id : "true";
   }
@@ -240,12 +245,13 @@ public final class StoredMeasurement implements Measurement {
     return series.values().stream().filter(filter::matches).toList();
   }
 
-  /// Follows a table with the column `series`, and adds what [Columns#sql] needs for tags.
+  /// Returns a JOIN clause to append to a table with a `series` column. It adds the series table
+  /// that [Columns#sql] needs for tags.
   public String withTags() {
     return " JOIN relais.series s ON s.measurement = " + id + " AND s.id = series";
   }
 
-  /// The points as users see them: time, tags and fields.
+  /// Returns a statement that selects the points as users see them: time, tags and fields.
   public String select(List<Column> shown, String from) {
     String list =
         shown.stream()
@@ -255,7 +261,8 @@ public final class StoredMeasurement implements Measurement {
     return "SELECT time" + list + " FROM " + from + withTags();
   }
 
-  /// Divides series into groups for one statement each. A longer list needs much memory.
+  /// Splits series into groups, each small enough for one statement. A longer list of series needs
+  /// a lot of memory.
   public static List<List<StoredSeries>> inGroups(List<StoredSeries> series) {
     List<List<StoredSeries>> groups = new ArrayList<>();
     for (int from = 0; from < series.size(); from += GROUP_SIZE) {
@@ -264,7 +271,7 @@ public final class StoredMeasurement implements Measurement {
     return groups;
   }
 
-  /// A condition on the column `series`.
+  /// Returns an SQL condition that limits the `series` column to the given series.
   public static String isOneOf(Collection<StoredSeries> selected) {
     return "series IN " + ids(selected);
   }

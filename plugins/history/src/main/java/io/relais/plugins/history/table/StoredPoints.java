@@ -16,7 +16,8 @@ import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The points that a measurement has stored at some moments.
+/// Reads or deletes the stored points of a measurement at given moments. A moment is a series and a
+/// timestamp.
 public final class StoredPoints {
   private static final int PER_MOMENT_MAX = 4;
   private static final int ALWAYS_READ = 2_000;
@@ -35,7 +36,7 @@ public final class StoredPoints {
   private final List<Integer> series;
   private final List<Long> times;
 
-  /// @param moments at least one, and none twice
+  /// @param moments a non-empty list without duplicates
   public StoredPoints(Database database, StoredMeasurement measurement, List<Moment> moments) {
     this.database = database;
     this.measurement = measurement;
@@ -43,9 +44,10 @@ public final class StoredPoints {
     times = moments.stream().map(Moment::nanos).toList();
   }
 
-  /// Reads [#PER_MOMENT_MAX] points for each moment, and one more for each field.
+  /// Reads the points, up to a limit: [#ALWAYS_READ], plus for each moment [#PER_MOMENT_MAX] points
+  /// and one more per field.
   ///
-  /// @return false if there are more
+  /// @return false if there are more points than the limit
   public boolean read(BiConsumer<Moment, List<Point.Field>> reader) throws SQLException {
     Tables tables = measurement.tables;
     List<Column> fields = measurement.fields();
@@ -108,7 +110,8 @@ public final class StoredPoints {
         times.toString());
   }
 
-  /// Selects the rows of the measurement, and lets the database skip most of the table.
+  /// Returns an SQL condition that selects the measurement's rows, and lets DuckDB skip most of the
+  /// table.
   private String range() {
     return "%s AND time BETWEEN make_timestamp_ns(%s) AND make_timestamp_ns(%s) AND series BETWEEN %s AND %s"
         .formatted(

@@ -12,16 +12,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The tags that some points share, and the newest value of each field.
+/// A series: the tags that its points share, and the newest value of each field.
 ///
-/// Owner: the writer of the history. Any thread may read.
+/// Owner: the history's writer. Any thread may read.
 public final class StoredSeries implements Series {
   public static final int TEXT_CHARS_MAX = 100;
 
   public final int id;
   private final String key;
-  private long newestNanos; // only for the writer
-  private volatile @Nullable Value[] latest = new Value[0]; // by slot
+  private long newestNanos; // used only by the writer
+  private volatile @Nullable Value[] latest = new Value[0]; // indexed by slot
 
   public StoredSeries(int id, String key) {
     this.id = id;
@@ -47,7 +47,7 @@ public final class StoredSeries implements Series {
     return List.copyOf(byField.values());
   }
 
-  /// One value for each column.
+  /// Returns the latest value of each column.
   public List<Value> values() {
     return Arrays.stream(latest).filter(Objects::nonNull).toList();
   }
@@ -62,15 +62,16 @@ public final class StoredSeries implements Series {
     return column != null && column.slot() < all.length && all[column.slot()] != null;
   }
 
-  /// Whether it may have a point with this time.
+  /// Whether the series may already have a point with this timestamp.
   public boolean reaches(long timeNanos) {
     return timeNanos <= newestNanos;
   }
 
-  /// Takes a value, unless it knows a newer one.
+  /// Records a value as the latest, unless a newer one is known.
   ///
-  /// @param futureNanos a known value after this time comes from a wrong clock, and is replaced
-  /// @return about how much more heap the series needs
+  /// @param futureNanos a known value later than this time is assumed to come from a wrong clock,
+  ///   and is replaced
+  /// @return the estimated additional heap usage of the series, in bytes
   public int see(
       Column column, long timeNanos, double number, @Nullable String text, long futureNanos) {
     newestNanos = Math.max(newestNanos, timeNanos);
@@ -101,7 +102,7 @@ public final class StoredSeries implements Series {
     return value != null && range.containsNanos(value.timeNanos());
   }
 
-  /// @param value null: the series has no values of this column any more
+  /// @param value the latest value, or null if the series no longer has values in this column
   void setLatest(Column column, @Nullable Value value) {
     latest[column.slot()] = value;
   }
@@ -113,7 +114,7 @@ public final class StoredSeries implements Series {
         + values().stream().mapToLong(value -> heapBytes(value.column().kind())).sum();
   }
 
-  /// Of one latest value.
+  /// Returns the estimated heap usage of one latest value.
   public static int heapBytes(Column.Kind kind) {
     return kind == Column.Kind.TEXT ? 80 + 2 * TEXT_CHARS_MAX : 40;
   }

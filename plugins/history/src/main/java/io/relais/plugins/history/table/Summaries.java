@@ -2,44 +2,47 @@ package io.relais.plugins.history.table;
 
 import java.util.List;
 
-/// SQL for summaries, each of which stands for consecutive values of one number field and series.
+/// Builds SQL for summaries, each of which represents consecutive values of one numeric field and
+/// series.
 ///
-/// Besides the count, sum and extremes, a summary has its first two and last two values. With
-/// these, a query can join it to its neighbors as if it had all the points.
+/// Besides the count, sum, minimum and maximum, a summary stores its first two and last two values.
+/// These let a query combine a summary with its neighbors as if all the points were available.
 public final class Summaries {
-  /// The columns that earlier versions have too. `since` is the first time, and `time` the last.
+  /// The columns that earlier versions have too. `since` is the time of the first value, and `time`
+  /// is the time of the last.
   static final String OLD_COLUMNS =
       "slot INTEGER, series INTEGER, time TIMESTAMP_NS, n INTEGER, newest DOUBLE, total DOUBLE, low DOUBLE, high DOUBLE, since TIMESTAMP_NS, oldest DOUBLE, increase DOUBLE";
 
-  /// Of the type DOUBLE. `area` is the integral over the seconds from `since` to `time`, with each
-  /// value lasting until the next one.
+  /// The columns that earlier versions lack, all of type DOUBLE. `area` is the integral of the
+  /// value over the seconds from `since` to `time`, where each value applies until the next one.
   public static final List<String> NEW_COLUMNS = List.of("second_oldest", "second_newest", "area");
 
   private Summaries() {}
 
-  /// What a counter has counted between two values. As in Home Assistant, it has begun again at 0
-  /// if it falls by more than a tenth. A smaller fall is noise.
+  /// Returns SQL for a counter's increase between two values. As in Home Assistant, a drop of more
+  /// than a tenth means that the counter has restarted at 0. A smaller drop is noise.
   public static String increase(String before, String value) {
     return "(CASE WHEN %2$s < %1$s - abs(%1$s) / 10 THEN %2$s ELSE coalesce(%2$s - %1$s, 0) END)"
         .formatted(before, value);
   }
 
-  /// Whether a value is a drop from which the counter returns with its next value. Null if a
-  /// neighbor is missing. A counter that more than doubles meanwhile, like a rain gauge, was really
-  /// reset. Two dips never follow each other.
+  /// Returns SQL that tests whether a value is a dip: a drop from which the counter recovers with
+  /// its next value. The result is NULL if a neighbor is missing. If the counter more than doubles
+  /// across the drop, as a rain gauge can, it was really reset. Two consecutive values are never
+  /// both dips.
   public static String isDip(String before, String value, String after) {
     return "(%2$s < %1$s AND %2$s < %3$s AND %3$s BETWEEN %1$s - abs(%1$s) / 10 AND %1$s + abs(%1$s))"
         .formatted(before, value, after);
   }
 
-  /// The value before another one, or the one before that if it is a dip.
+  /// Returns SQL that yields `before`, or `secondBefore` if `before` is a dip.
   public static String lastGoodValue(String secondBefore, String before, String value) {
     return "(CASE WHEN %s THEN %s ELSE %s END)"
         .formatted(isDip(secondBefore, before, value), secondBefore, before);
   }
 
-  /// A statement with a summary for each slot, series and bucket, sorted so that a query for one
-  /// series can skip most of them. Its columns have the names of those in the tables.
+  /// Returns a statement with one summary per slot, series and bucket, sorted so that a query for
+  /// one series can skip most summaries. Its columns have the same names as in the summary tables.
   ///
   /// @param values a table with the columns `slot`, `series`, `time` and `v`
   public static String of(StoredMeasurement measurement, String values, long bucketMillis) {

@@ -15,18 +15,19 @@ import java.util.stream.Stream;
 import org.duckdb.DuckDBAppender;
 import org.jspecify.annotations.Nullable;
 
-/// The tables with the points and summaries of one measurement, or of up to [#SHARING] small ones.
-/// Each column that is written takes memory, so thousands of devices cannot have tables of their
-/// own.
+/// The tables that hold the points and summaries of one measurement, or of up to [#SHARING] small
+/// measurements. Each column that is written uses memory, so thousands of devices cannot each have
+/// their own tables.
 ///
-/// A small measurement has a negative ID. In shared tables, the column `owner` has that ID, and a
-/// slot has a column for each type: `n3`, `i3` and `t3`. An integer is in `n3` too, so that it can
-/// become floating point without a change.
+/// A small measurement has a negative ID. In shared tables, the `owner` column contains that ID,
+/// and each slot has one column per type, such as `n3` (number), `i3` (integer) and `t3` (text). An
+/// integer is also stored in `n3`, so that the field can become floating point without changing the
+/// table.
 ///
-/// In a database, only the first [#DATABASE_COLUMNS] fields get a column. All later ones are in the
-/// [FieldMaps], which are the last columns of the table.
+/// In a database, only the first [#DATABASE_COLUMNS] fields get a column. All later fields are
+/// stored in the [FieldMaps], which are the last columns of the table.
 ///
-/// Owner: the writer of the history. Any thread may ask for names.
+/// Owner: the history's writer. Any thread may query the names.
 public final class Tables {
   public static final int SHARING = 64;
 
@@ -41,12 +42,13 @@ public final class Tables {
 
   public final boolean isShared;
 
-  /// Whether version 1.1.0 can still use them.
+  /// Whether version 1.1.0 can still use these tables.
   public final boolean hasOldFormat;
 
   private final String suffix;
-  private final List<Slot> slots = new ArrayList<>(); // in the order of a shared table
-  private final Set<Integer> slotsWithColumn = ConcurrentHashMap.newKeySet(); // if it is not shared
+  private final List<Slot> slots = new ArrayList<>(); // in the column order of a shared table
+  // only for tables that are not shared
+  private final Set<Integer> slotsWithColumn = ConcurrentHashMap.newKeySet();
   private volatile boolean hasMaps;
 
   public Tables(int measurement, boolean hasOldFormat) {
@@ -65,17 +67,17 @@ public final class Tables {
     return "relais.points_" + suffix;
   }
 
-  /// The table of the `SummaryCache`, or in the old format that of the [MinuteSummaries].
+  /// Returns the table name of the `SummaryCache`, or in the old format, of the [MinuteSummaries].
   public String cache() {
     return (hasOldFormat ? "relais.minutes_" : "relais.summaries_") + suffix;
   }
 
-  /// See `Quarters`.
+  /// Returns the table name of the `Quarters`.
   public String quarters() {
     return "relais.quarters_" + suffix;
   }
 
-  /// Creates those that are missing, and migrates those of the old format.
+  /// Creates missing tables, and migrates tables in the old format.
   public void open(Database database) throws SQLException {
     create(database, points(), "time TIMESTAMP_NS, series INTEGER, chunk INTEGER");
     create(database, quarters(), Summaries.OLD_COLUMNS);
@@ -114,7 +116,7 @@ public final class Tables {
     return hasMaps && !slotsWithColumn.contains(field.slot());
   }
 
-  /// How many fields have a column of their own, in a table that is not shared.
+  /// Returns how many fields have their own column. Applies only to a table that is not shared.
   int fieldColumns() {
     return slotsWithColumn.size();
   }
@@ -131,7 +133,8 @@ public final class Tables {
     }
   }
 
-  /// The value of a field in the table of points. Unless the field is mapped, it is a column name.
+  /// Returns the SQL expression for a field's value in the points table. Unless the field is
+  /// mapped, this is a column name.
   String column(Column field, boolean isInteger) {
     if (isMapped(field)) {
       return FieldMaps.value(field, isInteger);
@@ -175,7 +178,7 @@ public final class Tables {
     }
   }
 
-  /// For a field that has no values any more.
+  /// Removes a field that no longer has any values.
   void remove(Database database, Column field) throws SQLException {
     if (!isShared && !isMapped(field)) {
       database.run("ALTER TABLE " + points() + " DROP COLUMN " + column(field, false));
@@ -183,19 +186,20 @@ public final class Tables {
     }
   }
 
-  /// A condition for the rows of the table that have at least one of the fields.
+  /// Returns an SQL condition for the rows that have at least one of the fields.
   public String hasAny(List<Column> fields) {
     return byPlace(fields, field -> column(field, false) + " IS NOT NULL", FieldMaps::hasAny)
         .map(condition -> " OR " + condition)
         .collect(joining("", "(false", ")"));
   }
 
-  /// Assignments for an UPDATE that removes the values of the fields.
+  /// Returns the assignments for an UPDATE that removes the values of the fields.
   public String clear(List<Column> fields) {
     return byPlace(fields, this::clearColumn, FieldMaps::clear).collect(joining(", "));
   }
 
-  /// SQL for each field that has a column, and for all mapped fields together.
+  /// Returns one SQL fragment for each field that has a column, and one for all mapped fields
+  /// together.
   private Stream<String> byPlace(
       List<Column> fields,
       Function<Column, String> ofColumn,
@@ -217,12 +221,12 @@ public final class Tables {
     return database.appender("points_" + suffix);
   }
 
-  /// For the table of the `SummaryCache`.
+  /// Returns an appender for the table of the `SummaryCache`.
   public DuckDBAppender cacheAppender(Database database) throws SQLException {
     return database.appender("summaries_" + suffix);
   }
 
-  /// Appends what follows the chunk in a row of a shared table.
+  /// Appends the columns that follow `chunk` in a row of a shared table.
   public void appendShared(DuckDBAppender to, int owner, Point.@Nullable Field[] bySlot)
       throws SQLException {
     to.append(owner);
@@ -248,9 +252,9 @@ public final class Tables {
     }
   }
 
-  /// Gives the latest values of the newest chunks, in rows like those of `relais.latest`.
+  /// Reads the latest values in the newest chunks, as rows shaped like those of `relais.latest`.
   ///
-  /// @param measurement a measurement of these tables
+  /// @param measurement any measurement that is stored in these tables
   public void readLatest(
       Database database, StoredMeasurement measurement, Database.RowReader reader)
       throws SQLException {
@@ -272,7 +276,7 @@ public final class Tables {
     }
   }
 
-  /// @param values the columns `slot` and `v`
+  /// @param values the SQL expressions for the columns `slot` and `v`
   private void readLatest(
       Database database, String values, boolean isText, Database.RowReader reader)
       throws SQLException {

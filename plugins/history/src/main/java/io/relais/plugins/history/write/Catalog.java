@@ -27,11 +27,11 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
 /// All measurements of the history, and the connection that writes them. No table has a key or an
-/// index: with these, DuckDB needs much memory to recover from a crash.
+/// index, because those make DuckDB use a lot of memory during crash recovery.
 ///
-/// Owner: the writer of the history. Any thread may call [#measurements], [#writers] and [#find].
-/// Limits: series as configured, an eighth of the heap for their latest values, and a column for
-/// each [#COLUMN_BYTES] of the database's memory.
+/// Owner: the history's writer. Any thread may call [#measurements], [#writers] and [#find].
+/// Limits: the configured number of series, an eighth of the heap for their latest values, and one
+/// column per [#COLUMN_BYTES] of the database's memory.
 public final class Catalog implements AutoCloseable {
   private static final long COLUMN_BYTES = 128 << 10;
 
@@ -53,7 +53,8 @@ public final class Catalog implements AutoCloseable {
      CREATE TABLE IF NOT EXISTS relais.clock (trusted_millis BIGINT, doubted_jump_millis BIGINT, doubted_since_millis BIGINT)
      """;
 
-  /// A history has the current format if it has this table. [Tables] migrate when they are opened.
+  /// Creates the table whose presence marks a history as having the current format. [Tables] are
+  /// migrated when they are opened.
   private static final String SPANS =
       "CREATE TABLE IF NOT EXISTS relais.spans (measurement INTEGER, from_millis BIGINT, below_millis BIGINT, bucket_millis BIGINT, with_hours BOOLEAN)";
 
@@ -62,7 +63,7 @@ public final class Catalog implements AutoCloseable {
 
   public final Database database;
 
-  /// Ignores case, as SQL does.
+  /// The writers by measurement name. Names are case-insensitive, as in SQL.
   private final NavigableMap<String, MeasurementWriter> writers =
       new ConcurrentSkipListMap<>(String.CASE_INSENSITIVE_ORDER);
 
@@ -73,8 +74,9 @@ public final class Catalog implements AutoCloseable {
     this.database = database;
   }
 
-  /// @param database is closed with the catalog
-  /// @param keepsOldFormat false: a history of an earlier version is migrated
+  /// @param database the connection, which is closed with the catalog
+  /// @param keepsOldFormat whether a history from an earlier version keeps its format. If false, it
+  ///   is migrated
   public static Catalog open(Database database, boolean keepsOldFormat) throws SQLException {
     try {
       database.inTransaction(() -> database.run(keepsOldFormat ? SCHEMA : SCHEMA + ";" + SPANS));
@@ -112,7 +114,8 @@ public final class Catalog implements AutoCloseable {
     return found;
   }
 
-  /// Latest values were stored when the last chunk was full, and the newest chunk has the rest.
+  /// Loads the series and their latest values. The latest values were stored when the previous
+  /// chunk was closed, and newer ones are read from the newest chunk.
   private void loadSeries() throws SQLException {
     Map<Integer, MeasurementWriter> byId = new HashMap<>();
     Map<List<Integer>, Column> fields = new HashMap<>();
@@ -155,7 +158,7 @@ public final class Catalog implements AutoCloseable {
     }
   }
 
-  /// Those with points.
+  /// Returns the measurements that have points.
   public List<StoredMeasurement> measurements() {
     return writers.values().stream()
         .map(writer -> writer.measurement)
@@ -179,7 +182,7 @@ public final class Catalog implements AutoCloseable {
     return new Coverage(parts);
   }
 
-  /// By name.
+  /// Returns the writers by measurement name.
   public NavigableMap<String, MeasurementWriter> writers() {
     return Collections.unmodifiableNavigableMap(writers);
   }

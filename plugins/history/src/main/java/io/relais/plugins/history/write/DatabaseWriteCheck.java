@@ -21,11 +21,12 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the limits of [MeasurementWriter] and [Columns] to points before they enter the stream
-/// of a database. It reads the catalog without a lock, so the writer has the last word.
+/// Applies the limits of [MeasurementWriter] and [Columns] to points before they enter a database's
+/// stream. It reads the catalog without a lock, so the writer can still reject a point that passes
+/// this check.
 ///
-/// Owner: the thread of the request. Limits: it remembers only what fits in the history's share of
-/// the heap.
+/// Owner: the request's thread. Limits: it tracks only the additions that fit in the history's
+/// share of the heap.
 public final class DatabaseWriteCheck implements WriteCheck {
   private record Name(Column.Kind kind, String name) {}
 
@@ -34,8 +35,8 @@ public final class DatabaseWriteCheck implements WriteCheck {
   private final boolean allowsMixedTypes;
   private @Nullable Growth growth;
 
-  /// @param stored null: the database has no points yet
-  /// @param budget is called only if a point adds something
+  /// @param stored the stored database, or null if it has no points yet
+  /// @param budget supplies the budget, and is called only if a point adds a series or a field
   public DatabaseWriteCheck(
       @Nullable StoredMeasurement stored,
       Supplier<CardinalityBudget> budget,
@@ -75,9 +76,9 @@ public final class DatabaseWriteCheck implements WriteCheck {
     return new Name(Columns.kind(field), field.name());
   }
 
-  /// The database as it will be after the accepted points.
+  /// The state of the database as it will be once the accepted points are written.
   private final class Growth {
-    final Map<String, Set<Name>> addedToSeries = new HashMap<>(); // by the key of the series
+    final Map<String, Set<Name>> addedToSeries = new HashMap<>(); // by series key
 
     private final CardinalityBudget room;
     private final Set<String> tags = new HashSet<>();
@@ -150,8 +151,9 @@ public final class DatabaseWriteCheck implements WriteCheck {
           : null;
     }
 
-    /// A second type would rename the field's strings in queries, and break the panels that read
-    /// them.
+    /// Returns an error if a field would have both numbers and strings, or null if there is no
+    /// conflict. A second type would rename the field's strings in queries, and break the dashboard
+    /// panels that read them.
     private @Nullable String typeConflict(String measurement, List<Point.Field> fresh) {
       Map<Name, String> types =
           typesByMeasurement.containsKey(measurement) || storedMeasurements.containsKey(measurement)

@@ -14,10 +14,10 @@ import io.relais.telemetry.history.TagFilter;
 import java.sql.SQLException;
 import java.util.List;
 
-/// Deletes series and time ranges of one measurement on request. The offset in the stream stays, so
-/// that deleted points do not come back.
+/// Deletes series and time ranges of one measurement on request. The stream offset is kept, so that
+/// deleted points are not written again.
 ///
-/// Owner: the writer of the history. Any thread may call [#preview].
+/// Owner: the history's writer. Any thread may call [#preview].
 public final class Deleter {
   private final Database database;
   private final MeasurementWriter writer;
@@ -52,7 +52,7 @@ public final class Deleter {
                         TimeRange.ceil(row.getLong(3), TimeRange.QUARTER))));
   }
 
-  /// @return how many series it has deleted
+  /// @return the number of deleted series
   public int deleteSeries(TagFilter tags) throws SQLException {
     List<StoredSeries> chosen = measurement.series(tags);
     database.inTransaction(
@@ -76,7 +76,8 @@ public final class Deleter {
     }
   }
 
-  /// Works in slices, because DuckDB keeps the old values of an update in memory until it commits.
+  /// Deletes values slice by slice, because DuckDB keeps the old values of an update in memory
+  /// until it commits.
   public void delete(Deletion deletion) throws SQLException {
     if (deletion.isOfWholeSeries()) {
       var unused = deleteSeries(deletion.tags());
@@ -89,7 +90,7 @@ public final class Deleter {
     }
     String series = isOfSeries(deletion.tags());
     database.inTransaction(
-        writer.latest::store); // so that a crash cannot leave a series without any
+        writer.latest::store); // so that a crash cannot leave a series without latest values
     TimeRange left = range(deletion);
     for (Slice slice;
         (slice = Slice.first(database, measurement, left, 10 * Slice.VALUES)) != null; ) {
@@ -101,7 +102,7 @@ public final class Deleter {
           });
       left = new TimeRange(range.below(), left.below());
     }
-    // A summary that is deleted whole can end after the range.
+    // A summary is always deleted completely, and can end after the range.
     var reached =
         new TimeRange(
             deletion.fromMillis(),
@@ -117,7 +118,8 @@ public final class Deleter {
     writer.removeEmptySeries();
   }
 
-  /// Deletes the points that have no other values, and clears these fields in the rest.
+  /// Deletes the points that have only the given fields, and clears these fields in the remaining
+  /// points.
   private void deleteValues(List<Column> fields, String condition) throws SQLException {
     Tables tables = measurement.tables;
     List<Column> others =

@@ -17,20 +17,23 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Leaves out the points that the history has already, with the same series, time and values. It
-/// looks only at those that are not the newest of their series, so points in order cost nothing.
+/// Filters out points that the history already has, with the same series, time and values. It
+/// checks only points that are not the newest of their series, so points that arrive in order cost
+/// nothing.
 ///
-/// Owner: one batch. Limits: compares with as many points as [StoredPoints] reads.
+/// Owner: one batch. Limits: compares against at most as many points as [StoredPoints] reads.
 final class DuplicatePointFilter {
   private record Seen(Moment moment, Map<String, Object> values) {}
 
   private final Columns columns;
   private final boolean byValue;
   private final Set<Seen> seen = new HashSet<>();
-  private final Map<Moment, Map<String, Object>> stored = new HashMap<>(); // of all its points
+  // the merged values of all stored points at each moment
+  private final Map<Moment, Map<String, Object>> stored = new HashMap<>();
 
-  /// @param byValue whether single values are compared, because the other values of a message join
-  ///   its newest reading
+  /// @param byValue whether to compare individual values instead of whole points. This is needed if
+  ///   a message contains several readings, because its other values are attached to its newest
+  ///   reading
   DuplicatePointFilter(Columns columns, boolean byValue) {
     this.columns = columns;
     this.byValue = byValue;
@@ -71,7 +74,9 @@ final class DuplicatePointFilter {
     return isNew(moment, fields) ? fields : List.of();
   }
 
-  /// A file can have fewer fields than the stored point, or those of several.
+  /// Whether these values are new at this moment. A subset of the stored values is not new, because
+  /// a row in an imported file can have fewer fields than the stored point, or combine the fields
+  /// of several points.
   private boolean isNew(Moment moment, List<Point.Field> fields) {
     Map<String, Object> values = byName(fields);
     return seen.add(new Seen(moment, values))

@@ -9,18 +9,19 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Gives the measurements turns at expiry and summaries, in steps that are short enough not to hold
-/// up new points.
+/// Runs expiry and summarization for each measurement in turn, in steps that are short enough not
+/// to delay new points.
 ///
-/// Owner: the writer of the history.
+/// Owner: the history's writer.
 public final class Maintenance {
-  /// No further step begins after this time.
+  /// The time budget of a turn. No further step starts once it is used up.
   private static final long TURN_MILLIS = 100;
 
-  /// While new points arrive, they get this many times as much time as maintenance.
+  /// While new points are arriving, writing gets this many times as much time as maintenance.
   private static final int WRITING_SHARE = 2;
 
-  /// A damaged block would make the same step fail again and again.
+  /// How long a measurement is skipped after damage, because a damaged block would make the same
+  /// step fail repeatedly.
   private static final long PAUSE_AFTER_DAMAGE_MILLIS = TimeRange.DAY;
 
   private final RetentionClock clock;
@@ -38,14 +39,15 @@ public final class Maintenance {
     hasNewPoints = true;
   }
 
-  /// The last turn has met damage in the file.
+  /// Called when the last turn has hit damage in the file. Pauses maintenance of the affected
+  /// measurement.
   public void onDamage() {
     pausedUntilMillis.put(current, clock.steadyMillis() + PAUSE_AFTER_DAMAGE_MILLIS);
   }
 
-  /// @param retentions of the current rules. Other measurements keep the last retention that they
-  ///   had
-  /// @return whether a whole round over the measurements has found nothing to do
+  /// @param retentions the retention policies of the current rules. A measurement without a rule
+  ///   keeps its last retention
+  /// @return whether a complete round over the measurements found nothing to do
   public boolean turn(Catalog catalog, Map<String, RetentionPolicy> retentions)
       throws SQLException {
     long start = clock.steadyMillis();
@@ -54,7 +56,7 @@ public final class Maintenance {
     }
     hasNewPoints = false;
     if (catalog.writers().higherKey(current) == null && hasWorkedInRound) {
-      current = ""; // the last turn has used up its time with the last measurement
+      current = ""; // start a new round: the previous turn ran out of time at the last measurement
       hasWorkedInRound = false;
     }
     int small = 0;

@@ -41,11 +41,11 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Writes the tables of one measurement.
 ///
-/// `points_N` has a row for each point, in the order of arrival. The rows form chunks. When a chunk
-/// is full, the latest values are stored, so a start has to read only the newest chunk.
+/// `points_N` has one row per point, in order of arrival. The rows are grouped into chunks. When a
+/// chunk is full, the latest values are stored, so only the newest chunk has to be read at startup.
 ///
-/// Owner: the writer of the history. After an exception, its memory may be ahead of the tables, and
-/// it must not be used again.
+/// Owner: the history's writer. After an exception, the in-memory state may be ahead of the tables,
+/// so the object must not be used again.
 public final class MeasurementWriter {
   public static final int CHUNK_ROWS = 200_000;
 
@@ -65,7 +65,7 @@ public final class MeasurementWriter {
   private long chunkRows;
   private int lastSeries;
 
-  /// @param row of `relais.measurements`
+  /// @param row a row of `relais.measurements`
   MeasurementWriter(Database database, ResultSet row, Tables tables) throws SQLException {
     this.database = database;
     measurement = new StoredMeasurement(row.getInt("id"), row.getString("name"), tables);
@@ -81,7 +81,7 @@ public final class MeasurementWriter {
     chunkRows = row.getLong("chunk_rows");
   }
 
-  /// Adds a series that the database has.
+  /// Adds a series that was read from the database.
   StoredSeries load(int id, String tags) {
     var series = new StoredSeries(id, Series.key(JsonMapper.shared().readValue(tags, TAGS)));
     measurement.add(series);
@@ -101,7 +101,7 @@ public final class MeasurementWriter {
     retention.change(next, clock.latestMillis(), !measurement.series.isEmpty());
   }
 
-  /// What a batch adds. The measurement has the columns for it.
+  /// The series and rows that a batch adds. The columns that they need already exist.
   ///
   /// @param replaced the stored points that the rows replace
   public record Admitted(
@@ -110,7 +110,7 @@ public final class MeasurementWriter {
       List<StoredSeries> added,
       List<Row> rows,
       @Nullable StoredPoints replaced) {
-    /// @param merge null: no points are stored
+    /// @param merge the merged rows, or null to store no points
     Admitted with(@Nullable PointMerge merge) {
       return merge == null
           ? new Admitted(writer, batch, added, List.of(), null)
@@ -118,7 +118,8 @@ public final class MeasurementWriter {
     }
   }
 
-  /// [#store] must follow.
+  /// Checks a batch against the retention and the limits, and updates the in-memory state. The
+  /// caller must then call [#store].
   public Admitted admit(
       Batch batch, RetentionClock clock, CardinalityBudget room, Sink.Rejections rejections)
       throws SQLException {
@@ -133,8 +134,8 @@ public final class MeasurementWriter {
     }
     boolean isDatabase = retention.wanted().isDatabase();
     columns.widen(points, room, isDatabase);
-    // In a database, the latest value must be the newest, even in a forecast. Otherwise, a repeated
-    // point would not be recognized as late after a start.
+    // In a database, the latest value must be the one with the newest timestamp, even if it is a
+    // forecast. Otherwise, a repeated point would not be recognized as late after a restart.
     long futureNanos =
         isDatabase ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(batch.lastMillis() + 60_000);
     List<StoredSeries> added = new ArrayList<>();
@@ -149,8 +150,8 @@ public final class MeasurementWriter {
     return new Admitted(this, batch, added, admitted, null);
   }
 
-  /// Leaves out the values that the history has already, as points or in summaries. A database
-  /// merges repeated points instead.
+  /// Removes the values that the history already has, either as points or in summaries. For a
+  /// database, repeated points are merged instead.
   public Admitted withoutRepeats(Admitted all, Sink.Rejections rejections) throws SQLException {
     if (retention.wanted().isDatabase()) {
       return merged(all, rejections);
@@ -181,7 +182,7 @@ public final class MeasurementWriter {
     return all.with(merge);
   }
 
-  /// Stores points and offsets. Call it in a transaction.
+  /// Stores points and offsets. Must be called in a transaction.
   static void store(Database database, List<Admitted> all) throws SQLException {
     for (Admitted admitted : all) {
       if (admitted.replaced != null) {
@@ -224,7 +225,8 @@ public final class MeasurementWriter {
 
   /// Finds or creates the series of a point, and updates its latest values.
   ///
-  /// @return why the point or one of its fields is left out; null: nothing is
+  /// @return why the point or one of its fields was rejected, or null if the whole point was
+  ///   accepted
   private @Nullable String admitPoint(
       Point point,
       long futureNanos,
@@ -328,7 +330,7 @@ public final class MeasurementWriter {
         "INSERT INTO relais.gaps VALUES (?, ?, ?)", measurement.id, lastMillis, untilMillis);
   }
 
-  /// Does one step of whatever is due.
+  /// Runs one step of whichever maintenance task is due.
   ///
   /// @return false if there was nothing to do
   boolean maintain(RetentionClock clock) throws SQLException {
@@ -359,7 +361,7 @@ public final class MeasurementWriter {
     return TimeRange.floor(Math.max(0, nowMillis - retentionMillis), TimeRange.MINUTE);
   }
 
-  /// Removes the series and columns that have no values any more.
+  /// Removes the series and columns that no longer have any values.
   void removeEmptySeries() throws SQLException {
     List<StoredSeries> empty =
         measurement.series.values().stream().filter(series -> series.values().isEmpty()).toList();
@@ -369,7 +371,7 @@ public final class MeasurementWriter {
     forget(empty);
   }
 
-  /// Call this in a transaction, and then [#forget].
+  /// Must be called in a transaction, and followed by [#forget].
   void deleteSeriesRows(List<StoredSeries> ended) throws SQLException {
     for (List<StoredSeries> group : StoredMeasurement.inGroups(ended)) {
       String ids = StoredMeasurement.ids(group);

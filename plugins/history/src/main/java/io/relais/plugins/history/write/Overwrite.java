@@ -12,10 +12,10 @@ import java.util.LongSummaryStatistics;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Stores a batch whose values replace those with the same series, time and field. The other values
-/// of a stored point stay with it.
+/// Stores a batch whose values replace stored values with the same series, time and field. A stored
+/// point keeps its other values.
 ///
-/// Owner: the writer of the history, for one batch.
+/// Owner: the history's writer, for one batch.
 public final class Overwrite {
   private final Database database;
   private final MeasurementWriter writer;
@@ -29,7 +29,8 @@ public final class Overwrite {
     moments = admitted.rows().stream().map(Moment::of).collect(Collectors.toSet());
   }
 
-  /// @return false if too many stored points have the same times. Only the offset is stored then
+  /// @return false if too many stored points have the same timestamps. In that case, only the
+  ///   offset is stored
   public boolean run() throws SQLException {
     if (moments.isEmpty()) {
       database.inTransaction(() -> MeasurementWriter.store(database, List.of(admitted)));
@@ -48,7 +49,8 @@ public final class Overwrite {
     return merge != null;
   }
 
-  /// A latest value may have been a text that is now a number, or the end of a deleted summary.
+  /// Reloads the affected latest values. A latest value may have been a string that a number has
+  /// now replaced, or the last value of a deleted summary.
   private void repairLatestValues() throws SQLException {
     LongSummaryStatistics times =
         moments.stream().mapToLong(moment -> moment.nanos() / 1_000_000).summaryStatistics();

@@ -18,15 +18,16 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// New rows, joined with each other and with the stored points that have the same series and time.
+/// New rows, merged with each other and with the stored points that have the same series and time.
 /// The last value of each field wins.
 ///
 /// @param rows the rows to append
-/// @param replaced the stored points to delete first; null: there are none
+/// @param replaced the stored points to delete first, or null if there are none
 record PointMerge(List<Row> rows, @Nullable StoredPoints replaced) {
-  /// Looks only for the moments of late rows, so points in order cost nothing.
+  /// Merges the rows, but looks up stored points only for late rows, so points that arrive in order
+  /// cost nothing.
   ///
-  /// @return null if too many stored points have the same times
+  /// @return null if too many stored points have the same timestamps
   static @Nullable PointMerge ofLateRows(
       Database database, StoredMeasurement measurement, List<Row> rows) throws SQLException {
     Set<Moment> late =
@@ -34,8 +35,8 @@ record PointMerge(List<Row> rows, @Nullable StoredPoints replaced) {
     return of(database, measurement, rows, late);
   }
 
-  /// @param moments those that can be repeated
-  /// @return null if too many stored points have the same times
+  /// @param moments the series and timestamps for which a point may already exist
+  /// @return null if too many stored points have the same timestamps
   static @Nullable PointMerge of(
       Database database, StoredMeasurement measurement, List<Row> rows, Set<Moment> moments)
       throws SQLException {
@@ -54,8 +55,8 @@ record PointMerge(List<Row> rows, @Nullable StoredPoints replaced) {
             .read(
                 (moment, values) -> {
                   Row replacement = requireNonNull(merged.get(moment));
-                  // Outside a database, a moment can have several points. The first gets the
-                  // values.
+                  // Except in a database, several points can have the same series and time. The
+                  // first of them receives the new values.
                   result.add(
                       matched.add(moment)
                           ? joined(values, replacement)

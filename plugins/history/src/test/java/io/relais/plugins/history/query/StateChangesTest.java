@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What the history returns for the timeline of a state.
+/// Tests what the history returns for the timeline of a state.
 class StateChangesTest {
   private static final long FROM = START - 30 * DAY;
 

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// What came to a subscription, be it that of one session or of a shared group, and what must, may
-/// or must not come yet.
+/// Tracks the messages that have arrived on the subscription of one session or of a shared group,
+/// and determines which messages must, may or must not still arrive.
 ///
-/// Owner: the thread that runs the lives.
+/// Owner: the thread that runs [Lives].
 final class Arrivals {
   private final String name;
   private final String prefix;
@@ -25,9 +25,11 @@ final class Arrivals {
   private final Set<String> excused = new HashSet<>();
   private long sinceNanos = Message.NOT_YET;
 
-  /// @param prefix of the topics that are subscribed to
-  /// @param isGroup its members take turns: there is no order
-  /// @param dropsBehind so many later messages are in a full queue when one is dropped
+  /// @param prefix the prefix of the subscribed topics
+  /// @param isGroup whether this is a shared group, whose members take turns, so that order is not
+  ///   checked
+  /// @param dropsBehind the number of later messages that a full queue holds when it drops a
+  ///   message
   Arrivals(String name, String prefix, boolean isGroup, int dropsBehind, Messages messages) {
     this.name = name;
     this.prefix = prefix;
@@ -36,17 +38,19 @@ final class Arrivals {
     this.messages = messages;
   }
 
-  /// SUBACK has come.
+  /// Records that SUBACK has arrived.
   void subscribed() {
     sinceNanos = Math.min(sinceNanos, System.nanoTime());
   }
 
-  /// The session is gone, or may be: nothing that was sent before the next SUBACK must come.
+  /// Records that the session is gone, or may be. Messages sent before the next SUBACK are then no
+  /// longer required to arrive.
   void forget() {
     sinceNanos = Message.NOT_YET;
   }
 
-  /// A message came that is no repetition of QoS 2 by its packet id.
+  /// Records and checks a received message. Not called for QoS 2 retransmissions that the client
+  /// recognizes by their packet id.
   void arrived(Packet.Publish packet, Line to) {
     long now = System.nanoTime();
     String name = Message.name(packet.payload());
@@ -72,7 +76,7 @@ final class Arrivals {
       problem = "a second time";
     } else if (!again && !isGroup && message.isOrdered) {
       int last = lastNumbers.merge(message.topic, message.number, Math::max);
-      // Of what was sent again, the first copy may have been dropped, or may have expired.
+      // If a message was resent, its first copy may have been dropped or may have expired.
       boolean isFirstCopy =
           message.copies == 1 || dropsBehind > messages.count() && message.expirySeconds == 0;
       if (last > message.number && isFirstCopy && message.sentNanos > sinceNanos) {
@@ -88,7 +92,7 @@ final class Arrivals {
     return counts.containsKey(message.name());
   }
 
-  /// What was due by this time and is not here.
+  /// Returns the messages that were due by the given time but have not arrived.
   List<Message> missing(long nanos) {
     long now = System.nanoTime();
     List<Message> missing = new ArrayList<>();
@@ -109,8 +113,9 @@ final class Arrivals {
     return missing;
   }
 
-  /// A full queue drops its oldest message that is not in flight. Of those behind it some may be
-  /// dropped later, but never the last ones: so many come here, or expire.
+  /// Whether a full queue may have dropped the message. A full queue drops its oldest message that
+  /// is not in flight. Some later messages may be dropped too, but never the newest ones, so at
+  /// least `dropsBehind` later messages must arrive or expire.
   private boolean mayBeDropped(Message message, long now) {
     int behind = message.copies - 1;
     for (Message other : messages.open()) {

@@ -11,31 +11,31 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// A client that subscribes to all retained messages, and begins a new persistent session when it
-/// has received them. Whatever happens to the broker after SUBACK, it must deliver the messages
-/// that were there.
+/// A client that subscribes to all retained messages, and starts over with a new persistent session
+/// once it has received them. Whatever happens to the broker after SUBACK, the broker must deliver
+/// the retained messages that existed at that time.
 ///
-/// Owner: the thread that runs the lives.
+/// Owner: the thread that runs [Lives].
 final class Collector {
   private final Line line;
   private final Shelf shelf;
   private final boolean mayDrop;
 
-  /// Topics of which nothing has come yet: neither the message that was there, nor one that has
-  /// replaced it.
+  /// The topics on which nothing has arrived yet: neither the original retained message nor one
+  /// that replaced it.
   private final Set<String> owed = new TreeSet<>();
 
   private boolean isSubscribed;
   private boolean hasNewSession;
 
-  /// @param mayDrop its queue is so small that others may push out what is owed
+  /// @param mayDrop whether the queue is so small that other messages may evict the expected ones
   Collector(Line line, Shelf shelf, boolean mayDrop) {
     this.line = line;
     this.shelf = shelf;
     this.mayDrop = mayDrop;
   }
 
-  /// Does something.
+  /// Performs one random action.
   void step(Random random) {
     if (isSubscribed && owed().isEmpty() && random.nextInt(4) == 0) {
       owed.clear();
@@ -51,7 +51,7 @@ final class Collector {
     }
   }
 
-  /// @return whether something has come
+  /// @return whether any packet arrived
   boolean settle() {
     if (!line.isOpen() || !isSubscribed) {
       connect();
@@ -59,8 +59,8 @@ final class Collector {
     return hear();
   }
 
-  /// Topics of which a message must still come. If a message that expires has replaced the one that
-  /// was there, maybe none comes.
+  /// Returns the topics on which a message must still arrive. A topic is excluded if its retained
+  /// message was replaced by one that expires, because then no message may arrive at all.
   Set<String> owed() {
     if (mayDrop || owed.isEmpty()) {
       return Set.of();

@@ -14,14 +14,15 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/// Clients that all want to subscribe to one `$exclusive/...`: one of them has it, or it is free.
+/// Clients that compete for one `$exclusive/...` subscription. At any time, either one of them
+/// holds the subscription or it is free.
 ///
-/// Owner: the thread that runs the lives.
+/// Owner: the thread that runs [Lives].
 final class Contenders {
   private static final String FILTER = "$exclusive/e";
   private static final int COUNT = 3;
 
-  /// What becomes of a session when its connection ends.
+  /// What happens to a session when its connection ends.
   private enum Lasting {
     STAYS,
     GOES,
@@ -44,7 +45,7 @@ final class Contenders {
 
   private final List<Contender> contenders = new ArrayList<>();
 
-  /// One of these has it, unless it is free.
+  /// The clients that may hold the subscription. One of them does, unless the subscription is free.
   private final Set<Contender> holders = new LinkedHashSet<>();
 
   private boolean mayBeFree = true;
@@ -55,7 +56,7 @@ final class Contenders {
     }
   }
 
-  /// Does something.
+  /// Performs one random action.
   void step(Random random) {
     Contender contender = contenders.get(random.nextInt(COUNT));
     int choice = random.nextInt(8);
@@ -74,7 +75,8 @@ final class Contenders {
     }
   }
 
-  /// The broker was killed and is there again, without the sessions that ended by that.
+  /// Updates the model after a broker restart, which has ended the sessions that do not outlive
+  /// their connections.
   void onRestart() {
     for (Contender contender : contenders) {
       switch (contender.session) {
@@ -135,7 +137,7 @@ final class Contenders {
     } else {
       holders.remove(contender);
     }
-    // The broker may notice only now that a connection has ended.
+    // The broker may only now notice that a holder's connection has ended.
     mayBeFree =
         holders.stream()
             .anyMatch(holder -> holder.session != Lasting.STAYS && !holder.line.isOpen());

@@ -9,18 +9,18 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
-/// The connections of one client, one after the other. What has come is read when the client likes;
-/// what it has not read when the connection ends is lost.
+/// The successive connections of one client. The client reads received packets whenever it chooses,
+/// and any packets that are unread when the connection ends are lost.
 ///
-/// Owner: the thread that runs the lives.
+/// Owner: the thread that runs [Lives].
 final class Line {
-  /// How a client leaves.
+  /// How a client ends its connection.
   enum Leaving {
-    /// With DISCONNECT.
+    /// Sends DISCONNECT.
     GOODBYE,
-    /// Without a word.
+    /// Closes the socket without sending DISCONNECT.
     CLOSE,
-    /// As a failing network does.
+    /// Resets the connection, as a network failure would.
     CUT
   }
 
@@ -44,19 +44,20 @@ final class Line {
     return now != null && now.isOpen();
   }
 
-  /// How often the broker has died.
+  /// Returns how many times the broker has died.
   int deaths() {
     return node.deaths();
   }
 
-  /// When CONNECT was sent.
+  /// Returns the time at which CONNECT was sent.
   long connectedNanos() {
     return connectedNanos;
   }
 
-  /// Connects; if it is connected, it takes over from itself.
+  /// Opens a new connection. If the client is still connected, the new connection takes over its
+  /// session.
   ///
-  /// @return null if the connection ended before it was accepted
+  /// @return the CONNACK, or null if the connection ended before it was accepted
   Packet.@Nullable Connack connect(Connecting options) {
     Endpoint before = endpoint;
     Queue<Packet> fresh = new ConcurrentLinkedQueue<>();
@@ -71,7 +72,7 @@ final class Line {
     return connack;
   }
 
-  /// @return null if nothing has come
+  /// @return the next received packet, or null if there is none
   @Nullable Packet poll() {
     while (true) {
       Packet packet = inbox.poll();
@@ -88,13 +89,13 @@ final class Line {
     }
   }
 
-  /// @return null if the connection ended before
+  /// @return the response, or null if the connection ended first
   @Nullable Packet ask(Packet packet) {
     Endpoint now = endpoint;
     return now == null ? null : now.ask(packet);
   }
 
-  /// @return whether the server closed after a DISCONNECT
+  /// @return whether the server closed the connection after a DISCONNECT
   boolean leave(Leaving leaving) {
     Endpoint now = endpoint;
     endpoint = null;

@@ -10,18 +10,19 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 
-/// One history: random clients, one step of one of them at a time, and a broker that dies amid it
-/// again and again.
+/// One test history, in which clients perform random steps, one at a time, while the broker is
+/// killed and restarted again and again. Each run of the broker process is called a life.
 ///
-/// Owner: the test's thread, which does all of it. The seed decides the steps, and not how far the
-/// broker is with them.
+/// Owner: the test thread, which performs all steps. The seed determines the steps, but not how far
+/// the broker has processed them.
 final class Lives implements AutoCloseable {
-  /// For what must come, counted from when it is due and nothing else comes.
+  /// How long to wait for a required message, counted from when it is due and nothing else is
+  /// arriving.
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
   private static final int STEPS_MAX = 1_500;
 
-  /// A history has one of these.
+  /// The possible queue limits. Each history picks one at random.
   private static final int[] QUEUES = {10, 100_000};
 
   private final Random random;
@@ -86,11 +87,11 @@ final class Lives implements AutoCloseable {
     return node;
   }
 
-  /// A start, many steps, and the end of the process.
+  /// Runs one life: starts the broker, performs many steps, and ends the process.
   void live() {
     lives++;
     Death[] deaths = Death.values();
-    // First each one once, so that a short history has all.
+    // Use each kind of death once first, so that even a short history covers them all.
     Death death = deaths[lives <= deaths.length ? lives - 1 : random.nextInt(deaths.length)];
     history.note("life " + lives + ", to end by " + death);
     boolean early = lives > 1 && random.nextInt(8) == 0;
@@ -149,7 +150,7 @@ final class Lives implements AutoCloseable {
     return all.get(random.nextInt(all.size()));
   }
 
-  /// One more life, which goes on until everything has come that must.
+  /// Runs a final life, which lasts until all required messages have arrived.
   void end() {
     node.start("n1");
     visitors.forEach(Visitor::onRestart);
@@ -161,9 +162,9 @@ final class Lives implements AutoCloseable {
     node.end(Death.STOP, random);
   }
 
-  /// Nobody sends anything new, and everybody reads all there is.
+  /// Stops sending new messages, and lets all clients read everything that arrives.
   ///
-  /// @param all waits for wills and delayed messages, too
+  /// @param all whether to also wait for wills and delayed messages
   private void settle(boolean all) {
     history.note("everybody takes in what has come");
     node.fill(false);

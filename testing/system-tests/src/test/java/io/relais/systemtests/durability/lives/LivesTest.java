@@ -10,8 +10,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What clients may believe holds over many short lives of a broker. `./relais test --crashes
-/// --rounds 500` runs as many; a failure prints the seed and the last steps.
+/// Checks that the guarantees given to clients apply across many short runs (lives) of a broker.
+/// `./relais test --crashes --rounds 500` runs that many lives. A failure prints the seed and the
+/// last steps.
 @Tag("faults")
 class LivesTest {
   private static final long SECONDS = Long.getLong("relais.chaos.seconds", Long.MAX_VALUE);
@@ -21,7 +22,8 @@ class LivesTest {
           SECONDS == Long.MAX_VALUE ? Node.Death.values().length : Integer.MAX_VALUE);
   private static final long SEED = Long.getLong("relais.seed", 1);
 
-  /// Of one history; more rounds make more histories, with the next seeds.
+  /// The maximum number of lives per history. Further rounds use new histories with the following
+  /// seeds.
   private static final int LIVES_MAX = 40;
 
   private static final int LINES_TOLD = 60;

@@ -4,24 +4,24 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.util.concurrent.TimeUnit;
 
-/// A message that a client published, or its will, and what may become of it. All times are those
-/// of [System#nanoTime()].
+/// A published message or a will, and its expected outcome. All times are [System#nanoTime()]
+/// values.
 ///
-/// Owner: the thread that runs the lives.
+/// Owner: the thread that runs [Lives].
 final class Message {
-  /// What the client may believe.
+  /// Whether the message must be delivered, based on what its publisher knows.
   enum Fate {
-    /// Nobody answered for it: it comes or not.
+    /// The message was not acknowledged, so it may or may not arrive.
     MAY,
-    /// It was acknowledged, or is a will that is due.
+    /// The message was acknowledged, or is a will that is due.
     MUST,
-    /// It was refused, or is the will of a client that said goodbye.
+    /// The message was refused, or is the will of a client that sent DISCONNECT.
     NEVER
   }
 
   static final long NOT_YET = Long.MAX_VALUE;
 
-  /// By how much the clocks of broker and test may differ.
+  /// The maximum difference between the broker's clock and the test's clock.
   static final long CLOCK_NANOS = 100_000_000;
 
   final String publisher;
@@ -32,32 +32,33 @@ final class Message {
 
   Fate fate = Fate.MAY;
 
-  /// How often it was sent: at QoS 1 the broker cannot know that all of them are one.
+  /// How often the message was sent. At QoS 1, the broker cannot recognize the copies as
+  /// duplicates.
   int copies;
 
-  /// It is in no queue before.
+  /// The earliest time at which the message can be in any queue.
   long earliestNanos;
 
-  /// It should be in all queues from then on; it is not if no broker ran.
+  /// The time from which the message should be in all queues, provided that a broker was running.
   long dueNanos = NOT_YET;
 
-  /// It is in all queues by now, where it ever comes to one.
+  /// The time by which the message is known to be in all queues that it will ever reach.
   long queuedNanos = NOT_YET;
 
-  /// In seconds; 0: never.
+  /// The message expiry in seconds, or 0 if the message never expires.
   int expirySeconds;
 
   int delaySeconds;
 
-  /// Of those on one topic, it comes after what was sent before it.
+  /// Whether the message must arrive after the messages that were sent earlier on the same topic.
   boolean isOrdered = true;
 
   long sentNanos;
 
-  /// What was known of the rules when it was sent.
+  /// The version of the access rules when the message was sent.
   int rules;
 
-  /// @param number grows with each message of this publisher
+  /// @param number a sequence number that increases with each message from this publisher
   Message(String publisher, int number, String topic, int qos) {
     this.publisher = publisher;
     this.number = number;
@@ -66,7 +67,7 @@ final class Message {
     this.padding = number % 13 == 0 ? 5_000 : number % 7;
   }
 
-  /// What it is known by.
+  /// Returns the name that identifies the message.
   String name() {
     return publisher + "#" + number;
   }
@@ -81,7 +82,7 @@ final class Message {
     return end < 0 ? text : text.substring(0, end);
   }
 
-  /// It is sent now, for the first time or again.
+  /// Records that the message is being sent or resent.
   void sent() {
     long now = System.nanoTime();
     if (copies++ == 0) {
@@ -90,7 +91,7 @@ final class Message {
     }
   }
 
-  /// The broker has it.
+  /// Records that the broker has acknowledged the message.
   void acknowledged() {
     long now = System.nanoTime();
     fate = Fate.MUST;
@@ -100,18 +101,19 @@ final class Message {
     }
   }
 
-  /// Whether anybody has got it, if it is a will.
+  /// For a will, whether any subscriber has received it.
   boolean hasArrived() {
     return queuedNanos != NOT_YET;
   }
 
-  /// Whether it may have expired by then.
+  /// Whether the message may have expired by the given time.
   boolean mayBeOver(long nanos) {
     return expirySeconds > 0
         && nanos - earliestNanos >= TimeUnit.SECONDS.toNanos(expirySeconds) - CLOCK_NANOS;
   }
 
-  /// Whether it has expired by then, however slowly the broker took it.
+  /// Whether the message has certainly expired by the given time, however late the broker accepted
+  /// it.
   boolean isOver(long nanos) {
     return expirySeconds > 0
         && dueNanos != NOT_YET

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// All messages that were sent.
 ///
-/// Owner: the thread that runs the lives.
+/// Owner: the thread that runs [Lives].
 final class Messages {
   private final Map<String, Message> known = new HashMap<>();
   private final List<Message> open = new ArrayList<>();
@@ -24,8 +24,8 @@ final class Messages {
     return known.get(name);
   }
 
-  /// Those of which something is to come yet, and all that were retained, in the order in which
-  /// they were sent.
+  /// Returns the messages whose delivery is still being checked, plus all retained messages, in the
+  /// order in which they were sent.
   List<Message> open() {
     return open;
   }
@@ -34,7 +34,7 @@ final class Messages {
     return known.size();
   }
 
-  /// By then everything should be in the queues.
+  /// Returns the time by which all required messages should be in the queues.
   long lastDueNanos() {
     return open.stream()
         .filter(message -> message.fate == Fate.MUST)
@@ -43,18 +43,19 @@ final class Messages {
         .orElse(0);
   }
 
-  /// Whatever must come has come.
+  /// Stops checking all messages except retained ones. Called once every required message has
+  /// arrived.
   void close() {
     open.removeIf(message -> !message.topic.startsWith(Shelf.PREFIX));
   }
 
-  /// The broker answered for a message that it keeps: what had ended before that one was sent is on
-  /// disk, too.
+  /// Records that the broker acknowledged a message that it stores. Everything that completed
+  /// before this message was sent is then on disk too.
   void kept(Message message) {
     keptNanos = Math.max(keptNanos, message.sentNanos);
   }
 
-  /// Whether what had ended at this time is on disk.
+  /// Whether an action that completed at the given time is known to be on disk.
   boolean isKept(long nanos) {
     return keptNanos > nanos;
   }

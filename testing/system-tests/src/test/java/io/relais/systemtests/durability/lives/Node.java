@@ -20,36 +20,38 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The broker: a process with small limits that dies again and again, and the disk that it leaves.
+/// The broker under test and its disk. The broker is a process with small limits that is killed and
+/// restarted again and again.
 ///
-/// Owner: the thread that runs the lives.
+/// Owner: the thread that runs [Lives].
 final class Node {
-  /// How a life ends.
+  /// How a run of the broker ends.
   enum Death {
-    /// SIGKILL at some moment.
+    /// SIGKILL at a random moment.
     KILL,
     /// SIGKILL between two writes to the disk.
     AT_WRITE,
     /// SIGKILL between a write and its sync.
     AT_SYNC,
-    /// SIGKILL, and only what was synced is there afterwards.
+    /// SIGKILL, after which only synced data is guaranteed to be on the disk.
     POWER_CUT,
-    /// A write fails since the disk is full, and the process ends by itself.
+    /// A write fails because the disk is full, and the process exits by itself.
     NO_SPACE,
     /// SIGTERM.
     STOP
   }
 
-  /// Messages of QoS 1 and 2 that a publisher may have on their way.
+  /// The maximum number of QoS 1 and 2 messages that a publisher may have in flight.
   static final int RECEIVE_MAXIMUM = 2;
 
-  /// Messages of QoS 1 and 2 that a subscriber has on their way at most.
+  /// The maximum number of QoS 1 and 2 messages in flight to a subscriber.
   static final int WINDOW_MAX = 3;
 
   private static final int RETAINED_MAX = 4;
   private static final int DELAYED_MAX = 4;
 
-  /// Less than the reserve and more than its half: messages are refused, clients are not.
+  /// Free space that is below the disk reserve but above half of it, so that the broker refuses
+  /// messages but still accepts clients.
   private static final long NEARLY_FULL_BYTES = 400L << 20;
 
   private static final Duration END_MAX = Duration.ofSeconds(60);
@@ -64,7 +66,7 @@ final class Node {
   private int deaths;
   private boolean wasFull;
 
-  /// It will die by itself.
+  /// Whether a disk fault has been injected that will end the process.
   private boolean isDoomed;
 
   Node(Path home, int queueMessages, History history) {
@@ -74,7 +76,7 @@ final class Node {
     this.history = history;
   }
 
-  /// @return false if it died while it started, by what was prepared
+  /// @return false if the process died during startup, which is expected only after [#doom]
   boolean start(String nodeId) {
     List<String> settings =
         new ArrayList<>(
@@ -134,19 +136,20 @@ final class Node {
     return deaths;
   }
 
-  /// Whether a message may be refused with 0x97.
+  /// Whether the broker may refuse the message with 0x97 (quota exceeded).
   boolean mayRefuse(Message message) {
     return wasFull || message.topic.startsWith(Shelf.PREFIX) || message.delaySeconds > 0;
   }
 
-  /// The disk seems nearly full, or not.
+  /// Makes the disk appear nearly full, or reverts this.
   void fill(boolean full) {
     wasFull |= full;
     history.note(full ? "the disk is nearly full" : "the disk has room");
     disk.free(full ? NEARLY_FULL_BYTES : 0);
   }
 
-  /// Sees to it that the process dies by itself, if it can.
+  /// Injects a disk fault that ends the process after `passes` successful calls. Does nothing if
+  /// this kind of death is not caused by a disk fault.
   void doom(Death death, int passes) {
     isDoomed = true;
     switch (death) {
@@ -157,7 +160,7 @@ final class Node {
     }
   }
 
-  /// Ends the process if it is not dead yet, and looks at what it left.
+  /// Ends the process if it is still running, and checks the store that it left behind.
   void end(Death death, Random random) {
     RelaisProcess dying = running();
     if (death == Death.STOP) {

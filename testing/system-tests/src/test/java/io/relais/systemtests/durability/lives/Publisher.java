@@ -11,10 +11,10 @@ import io.relais.testkit.InFlightMessages;
 import java.util.List;
 import java.util.Random;
 
-/// A client that publishes at QoS 1 and 2. It keeps its side of the protocol, yet does not always
-/// read its acks before its connection ends: then it sends again.
+/// A client that publishes at QoS 1 and 2. It follows the protocol, but does not always read its
+/// acks before its connection ends, and then resends the messages.
 ///
-/// Owner: the thread that runs the lives.
+/// Owner: the thread that runs [Lives].
 final class Publisher {
   private final Line line;
   private final Node node;
@@ -32,7 +32,7 @@ final class Publisher {
     this.rules = rules;
   }
 
-  /// Does something.
+  /// Performs one random action.
   void step(Random random) {
     int choice = random.nextInt(40);
     if (!line.isOpen() || choice == 0) {
@@ -50,9 +50,9 @@ final class Publisher {
     }
   }
 
-  /// Publishes nothing new.
+  /// Reconnects if necessary and reads acks, without publishing new messages.
   ///
-  /// @return whether everything is acknowledged
+  /// @return whether all messages are acknowledged
   boolean settle() {
     if (!line.isOpen()) {
       connect();
@@ -64,7 +64,7 @@ final class Publisher {
   private void connect() {
     Connecting options = new Connecting(line.version, line.id);
     if (wantsNewSession) {
-      inFlight.clear(); // they come or not
+      inFlight.clear(); // these messages may or may not arrive
       options.sessionExpiry(600);
     } else {
       options.persistent();
@@ -85,7 +85,8 @@ final class Publisher {
   private void publish(Random random) {
     int qos = 1 + random.nextInt(2);
     int choice = random.nextInt(20);
-    // 3.x has no way to hear of a refusal, and would send it again for ever.
+    // MQTT 3.x cannot report a refusal, so a 3.x client would resend a refused retained or delayed
+    // message forever.
     boolean v5 = line.version.isV5();
     boolean retain = v5 && choice < 2;
     int delay = v5 && choice == 2 ? 1 + random.nextInt(3) : 0;
@@ -93,8 +94,8 @@ final class Publisher {
         retain
             ? Shelf.PREFIX
             : delay > 0 ? "w/" : choice < 6 ? "s/" : choice < 8 ? Rules.PREFIX : "x/";
-    // MQTT has no order between different QoS: a message of QoS 1 that is sent again may replace a
-    // later one of QoS 2.
+    // MQTT does not order messages across QoS levels: a resent QoS 1 message may replace a later
+    // QoS 2 message.
     String topic = prefix + line.id + "/" + qos;
     var message = new Message(line.id, ++lastNumber, topic, qos);
     message.delaySeconds = delay;
@@ -120,7 +121,7 @@ final class Publisher {
     line.send(packet);
   }
 
-  /// Few, so that each is used again and again.
+  /// Picks a packet id from a small range, so that ids are reused often.
   private int packetId(Random random) {
     int packetId;
     do {
@@ -129,7 +130,7 @@ final class Publisher {
     return packetId;
   }
 
-  /// Takes in the acks that have come.
+  /// Processes the acks that have arrived.
   private void hear() {
     for (Packet packet; (packet = line.poll()) != null; ) {
       if (!inFlight.acknowledge(packet, this::onResult, line::send)) {
@@ -144,12 +145,14 @@ final class Publisher {
     }
   }
 
-  /// @return whether that may be the answer
+  /// Updates the message's expected outcome from its ack.
+  ///
+  /// @return whether the reason code is allowed for this message
   private boolean answered(Message message, ReasonCode reason) {
     Rules.State allowed =
         message.topic.startsWith(Rules.PREFIX) ? rules.since(message.rules) : Rules.State.OPEN;
     if (reason.isError()) {
-      // At QoS 1 an earlier copy may have been taken.
+      // At QoS 1, an earlier copy may have been accepted.
       message.fate = message.copies == 1 || message.qos == 2 ? Fate.NEVER : Fate.MAY;
       return reason == ReasonCode.NOT_AUTHORIZED
           ? allowed != Rules.State.OPEN
@@ -162,7 +165,7 @@ final class Publisher {
       }
       case UNSURE -> {}
       case CLOSED -> {
-        message.fate = Fate.NEVER; // 3.x is not told
+        message.fate = Fate.NEVER; // MQTT 3.x clients get no error for a denied message
         return !line.version.isV5();
       }
     }

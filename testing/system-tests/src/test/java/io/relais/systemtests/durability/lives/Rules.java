@@ -10,20 +10,20 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rules of who may publish to some topics, which an administrator changes by the API while
-/// clients publish there.
+/// The access rules for some topics. An administrator changes the rules through the API while
+/// clients publish to those topics.
 ///
-/// Owner: the thread that runs the lives.
+/// Owner: the thread that runs [Lives].
 final class Rules {
-  /// What is known about publishing there.
+  /// Whether publishing to these topics is known to be allowed (`OPEN`) or denied (`CLOSED`).
   enum State {
     OPEN,
     CLOSED,
-    /// A change is not answered, or came in between.
+    /// A change got no response, or the rules changed in the meantime.
     UNSURE
   }
 
-  /// Of the topics that the rules are about.
+  /// The prefix of the topics that the rules apply to.
   static final String PREFIX = "x/a/";
 
   static final String PASSWORD = "password of the lives";
@@ -50,7 +50,8 @@ final class Rules {
     return version;
   }
 
-  /// What has held all the time since this version.
+  /// Returns the state that has applied continuously since the given version, or `UNSURE` if the
+  /// rules have changed.
   State since(int oldVersion) {
     return oldVersion == version ? state : State.UNSURE;
   }
@@ -70,7 +71,7 @@ final class Rules {
     }
   }
 
-  /// Made once, since it outlasts every kill.
+  /// Returns the API key. The key is created only once, because it survives every kill.
   private String key(ApiClient api) throws IOException {
     String known = key;
     if (known == null) {

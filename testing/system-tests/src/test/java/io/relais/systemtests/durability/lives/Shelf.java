@@ -20,10 +20,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 
-/// The retained messages: on each topic lies the last one that was acknowledged, or a later one
-/// that was sent.
+/// Checks the retained messages. Each topic must hold the last acknowledged message, or one that
+/// was sent later.
 ///
-/// Owner: the thread that runs the lives.
+/// Owner: the thread that runs [Lives].
 final class Shelf {
   static final String PREFIX = "r/";
 
@@ -39,12 +39,13 @@ final class Shelf {
     this.messages = messages;
   }
 
-  /// Each fifth takes the retained message away.
+  /// Every fifth payload is empty, which deletes the retained message.
   static byte[] payload(Message message) {
     return message.number % 5 == 0 ? NOTHING : message.payload();
   }
 
-  /// Puts a message there by which one sees that all others have come.
+  /// Publishes the retained fence message, whose arrival shows that all other retained messages
+  /// have been received.
   void begin() {
     line.connect(new Connecting(line.version, line.id));
     line.send(
@@ -55,7 +56,7 @@ final class Shelf {
     line.leave(Leaving.GOODBYE);
   }
 
-  /// Looks at all of it.
+  /// Reads all retained messages and checks them against the expected values.
   void check() {
     long began = System.nanoTime();
     Map<String, byte[]> found = new HashMap<>();
@@ -90,7 +91,7 @@ final class Shelf {
         });
   }
 
-  /// The topics that have a retained message now which does not expire.
+  /// Returns the topics that currently have a retained message that does not expire.
   Set<String> topics() {
     Set<String> topics = new TreeSet<>();
     candidates()
@@ -113,7 +114,7 @@ final class Shelf {
     return topics;
   }
 
-  /// What may lie on one topic.
+  /// The possible retained messages of one topic.
   private static final class Candidates {
     private final Map<Message, byte[]> payloads = new LinkedHashMap<>();
     private boolean mayBeEmpty = true;
@@ -156,7 +157,7 @@ final class Shelf {
     }
   }
 
-  /// @return the next packet, or another one if none came in time
+  /// @return the next packet, or a placeholder PINGREQ if none arrived in time
   private Packet await() {
     long end = System.nanoTime() + TIMEOUT_NANOS;
     while (line.isOpen() && System.nanoTime() < end) {

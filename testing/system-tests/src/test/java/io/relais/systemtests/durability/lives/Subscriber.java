@@ -15,14 +15,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
-/// A client with a persistent session and one subscription. It reads when it likes, and holds back
-/// acks or loses them.
+/// A client with a persistent session and one subscription. It reads at random times, and withholds
+/// or loses acks.
 ///
-/// Owner: the thread that runs the lives.
+/// Owner: the thread that runs [Lives].
 final class Subscriber {
-  /// A message of QoS 2.
+  /// A received QoS 2 message.
   ///
-  /// @param deaths how often the broker had died when it came
+  /// @param deaths how many times the broker had died when the message arrived
   private record Received(String name, int deaths) {}
 
   private final Line line;
@@ -30,10 +30,10 @@ final class Subscriber {
   private final Arrivals arrivals;
   private final boolean isFaithful;
 
-  /// Came at QoS 2 and is not released: packet id to message.
+  /// The QoS 2 messages that have arrived but have not been released, by packet id.
   private final Map<Integer, Received> unreleased = new HashMap<>();
 
-  /// Ids of this connection whose exchange is not over.
+  /// The packet ids on this connection whose acknowledgement flow is not complete.
   private final Set<Integer> inFlight = new HashSet<>();
 
   private final List<Packet> unsent = new ArrayList<>();
@@ -42,7 +42,7 @@ final class Subscriber {
   private boolean wantsNewSession;
   private boolean isSubscribed;
 
-  /// @param keepsSession never gives up its session
+  /// @param keepsSession whether the client never discards its session
   Subscriber(Line line, String filter, Arrivals arrivals, boolean keepsSession) {
     this.line = line;
     this.filter = filter;
@@ -50,11 +50,11 @@ final class Subscriber {
     this.isFaithful = keepsSession;
   }
 
-  /// Does something.
+  /// Performs one random action.
   void step(Random random) {
     int choice = random.nextInt(30);
     if (!line.isOpen()) {
-      if (choice < 10) { // away for a while
+      if (choice < 10) { // otherwise stay offline for a while
         wantsNewSession |= !isFaithful && line.version.isV5() && random.nextInt(10) == 0;
         connect(1 + random.nextInt(Node.WINDOW_MAX));
       }
@@ -68,9 +68,9 @@ final class Subscriber {
     }
   }
 
-  /// Takes in and acknowledges whatever has come.
+  /// Reads and acknowledges all packets that have arrived.
   ///
-  /// @return whether something has
+  /// @return whether there were any
   boolean settle() {
     if (!line.isOpen() || !isSubscribed) {
       connect(Node.WINDOW_MAX);
@@ -125,7 +125,7 @@ final class Subscriber {
     }
   }
 
-  /// @return whether something has come
+  /// @return whether any packet arrived
   private boolean hear(int maxPackets) {
     for (int i = 0; i < maxPackets; i++) {
       switch (line.poll()) {
@@ -135,7 +135,7 @@ final class Subscriber {
         case Packet.Publish message -> onMessage(message);
         case Packet.Pubrel(int packetId, ReasonCode _, Properties _) -> {
           unreleased.remove(packetId);
-          inFlight.add(packetId); // if it began on an earlier connection
+          inFlight.add(packetId); // the flow may have begun on an earlier connection
           unsent.add(new Packet.Pubcomp(packetId, ReasonCode.SUCCESS, Properties.NONE));
         }
         case Packet other -> line.violation("an unexpected " + other);
@@ -159,7 +159,8 @@ final class Subscriber {
       arrivals.arrived(message, line);
     } else if (!before.name.equals(name)
         || !message.dup()
-            && before.deaths == now.deaths) { // docs/internals/crash-tests.md says why
+            // DUP may be missing after a crash; see docs/internals/crash-tests.md
+            && before.deaths == now.deaths) {
       line.violation(
           "packet id %d stands for %s, which is not released, and now for %s (DUP %s)"
               .formatted(packetId, before.name, name, message.dup()));

@@ -13,41 +13,43 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Somebody with a will and a session that lasts some seconds, who comes and goes: sometimes as the
-/// same client, and sometimes as a new one, while the one before never comes back.
+/// A client with a will and a short-lived session, which repeatedly connects and disconnects. It
+/// sometimes reconnects with the same client id, and sometimes with a new id, in which case the old
+/// id never returns.
 ///
-/// Owner: the thread that runs the lives.
+/// Owner: the thread that runs [Lives].
 final class Visitor {
-  /// For which wills wait at least after the broker was killed.
+  /// The minimum time for which the broker delays wills after it was killed.
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// How late the broker may be with something on a busy machine.
+  /// How late the broker may act on a busy machine.
   private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private static final int[] DELAYS = {0, 0, 1, 2, 5};
   private static final int[] EXPIRIES = {0, 1, 2, 60};
 
-  /// One connection, and what it leaves behind.
+  /// One connection, with the will and the session that it leaves behind.
   private static final class Visit {
     private final Message will;
     private final long delayNanos;
     private final long expiryNanos;
 
-    /// CONNACK was seen.
+    /// Whether CONNACK was received.
     private boolean isAccepted;
 
     private boolean isOver;
 
-    /// The broker was started again since then.
+    /// Whether the broker has been restarted since this connection was made.
     private boolean wasRestarted;
 
-    /// The connection stood until then at least.
+    /// The last time at which the connection was known to be open.
     private long leftNanos = System.nanoTime();
 
-    /// The session is gone by then.
+    /// The time by which the session has expired.
     private long expiredNanos;
 
-    /// The server closed after a DISCONNECT; 0: it did not, or was killed since.
+    /// When the server closed the connection after a DISCONNECT, or 0 if it did not or has been
+    /// killed since.
     private long goodbyeNanos;
 
     private Visit(Message will, int delaySeconds, int expirySeconds) {
@@ -56,7 +58,7 @@ final class Visitor {
       this.expiryNanos = TimeUnit.SECONDS.toNanos(expirySeconds);
     }
 
-    /// The connection is no more.
+    /// Records that the connection has ended.
     private void end() {
       long now = System.nanoTime();
       long waitNanos = Math.min(delayNanos, expiryNanos);
@@ -67,13 +69,15 @@ final class Visitor {
       will.fate = isAccepted ? Fate.MUST : Fate.MAY;
     }
 
-    /// Only the first time: from then on it is in the store.
+    /// Adjusts the deadlines after a broker restart. Only the first restart matters, because the
+    /// deadlines are in the store from then on.
     private void onRestart() {
       if (wasRestarted) {
         return;
       }
       wasRestarted = true;
-      if (!isOver) { // by the broker, which gives it time to come back
+      // the crash ended the connection, so the broker gives the client time to return
+      if (!isOver) {
         end();
         long waitNanos = Math.max(GRACE_NANOS, delayNanos);
         will.earliestNanos =
@@ -100,14 +104,15 @@ final class Visitor {
   private int identities;
   private int lastNumber;
 
-  /// @param clients with the ids that it has, one after the other
+  /// @param clients creates the [Line] for each of the visitor's successive client ids
   Visitor(IntFunction<Line> clients, Messages messages) {
     this.clients = clients;
     this.messages = messages;
     this.line = clients.apply(0);
   }
 
-  /// The broker was killed and is there again: it counts from now on what it had not begun to.
+  /// Updates the model after a broker restart. Timers that the broker had not started before the
+  /// kill start now.
   void onRestart() {
     abandoned.removeIf(oldVisit -> oldVisit.will.hasArrived());
     abandoned.forEach(Visit::onRestart);
@@ -116,7 +121,7 @@ final class Visitor {
     }
   }
 
-  /// Does something.
+  /// Performs one random action.
   void step(Random random) {
     Visit last = visit;
     if (last != null && !last.isOver) {
@@ -148,7 +153,8 @@ final class Visitor {
     }
   }
 
-  /// Once something later is on disk, the goodbye is, too.
+  /// Checks whether the last DISCONNECT is known to be on disk, which is the case once a later
+  /// message is. From then on, the will must never arrive.
   void confirm() {
     Visit last = visit;
     if (last != null && last.goodbyeNanos > 0 && messages.isKept(last.goodbyeNanos)) {
@@ -174,13 +180,13 @@ final class Visitor {
     }
     messages.add(will);
     will.sent();
-    will.earliestNanos = Message.NOT_YET; // as long as the connection stands
+    will.earliestNanos = Message.NOT_YET; // the will must not arrive while the connection is open
     Packet.Connack connack = line.connect(options);
     next.isAccepted = connack != null;
     visit = next;
     if (last != null) {
       if (connack == null) {
-        next.expiredNanos = last.expiredNanos; // it may be there still
+        next.expiredNanos = last.expiredNanos; // the old session may still exist
       } else {
         checkSession(last, clean, connack.sessionPresent());
       }
@@ -213,20 +219,21 @@ final class Visitor {
     }
   }
 
-  /// What becomes of the will of its last visit now that it is back.
+  /// Updates the expected outcome of the previous connection's will, now that the client has
+  /// reconnected.
   private void returned(Visit last, boolean isAccepted, boolean clean) {
     Message will = last.will;
-    if (clean) { // the session ends by that, and a will that waits goes out
+    if (clean) { // a clean start ends the session, which publishes a pending will
       will.earliestNanos = Math.min(will.earliestNanos, line.connectedNanos());
     }
     if (will.fate == Fate.MUST && line.connectedNanos() < will.dueNanos + LATE_NANOS) {
-      // Whoever is back in time keeps it from being sent.
+      // Reconnecting in time cancels the will.
       boolean isInTime = System.nanoTime() < will.earliestNanos;
       will.fate = isAccepted && !clean && isInTime ? Fate.NEVER : Fate.MAY;
     }
   }
 
-  /// Goes without a word, if it is there.
+  /// Closes the connection without sending DISCONNECT, if it is open.
   void leave() {
     Visit last = visit;
     if (last != null && !last.isOver) {

@@ -1,5 +1,5 @@
-/// Random clients of a broker that has many short lives, each held to what it may believe.
-/// `docs/internals/crash-tests.md` tells it.
+/// Runs random clients against a broker that is restarted many times, and checks the guarantees
+/// given to each client. See `docs/internals/crash-tests.md`.
 @NullMarked
 package io.relais.systemtests.durability.lives;
 
