@@ -114,7 +114,7 @@ public final class AdminServer implements AdminListener {
   private final Members members;
   private final Traces traces;
 
-  private final MetricsSampler pulse;
+  private final MetricsSampler sampler;
   private final @Nullable OtlpExporter otlp;
   private final @Nullable String firstSignIn;
 
@@ -170,7 +170,7 @@ public final class AdminServer implements AdminListener {
             },
             version);
     metrics.add(api.refusals());
-    pulse =
+    sampler =
         new MetricsSampler(
             broker,
             new Measures(broker, node.clock()),
@@ -180,7 +180,7 @@ public final class AdminServer implements AdminListener {
     serve(routes(watches, topics, proxies, knownPassword), proxies, dashboard);
 
     var unused = timer.scheduleWithFixedDelay(this::sweepTraces, 1, 1, TimeUnit.HOURS);
-    pulse.start();
+    sampler.start();
     api.questions().start();
     if (resets != null) {
       resets.start();
@@ -226,7 +226,7 @@ public final class AdminServer implements AdminListener {
     new PastMessageEndpoints(broker.history(), rpc).addTo(operations);
     new ExplainEndpoints(node.controls().explainer(), audience, inspectors).addTo(operations);
     new InsightEndpoints(broker, topics, audit, rpc).addTo(operations);
-    new MetricsEndpoints(pulse, rpc).addTo(operations);
+    new MetricsEndpoints(sampler, rpc).addTo(operations);
     node.api().configuration().addTo(operations);
     node.features().addRoutesTo(operations);
     DocumentStore documents = DocumentStore.of(broker);
@@ -361,7 +361,7 @@ public final class AdminServer implements AdminListener {
 
   private static WebServer.Handler guarded(WebServer.Handler handler) {
     return exchange -> {
-      ApiRouter.protect(exchange);
+      ApiRouter.setSecurityHeaders(exchange);
       String method = exchange.getRequestMethod();
       if (method.equals("GET") || method.equals("HEAD")) {
         handler.handle(exchange);
@@ -425,7 +425,7 @@ public final class AdminServer implements AdminListener {
     }
 
     signIns.close();
-    pulse.close();
+    sampler.close();
 
     if (otlp != null) {
       otlp.close();

@@ -60,7 +60,8 @@ final class Dashboard implements WebServer.Handler {
           MANUAL + "(/[\\w-]{1,100}){0,3}/[\\w-][\\w.-]{0,200}\\.(html|css|js|json|svg|png)");
 
   /// Paths that do not belong to the dashboard.
-  private static final List<String> OTHERS = List.of("/api", "/metrics", "/health", "/assets");
+  private static final List<String> NON_DASHBOARD_PATHS =
+      List.of("/api", "/metrics", "/health", "/assets");
 
   private static final Map<String, String> TYPES =
       Map.ofEntries(
@@ -94,9 +95,9 @@ final class Dashboard implements WebServer.Handler {
                   + " publickey-credentials-get=(), usb=(), xr-spatial-tracking=()");
 
   /// Matches the quality value `q=0`, which means "not accepted".
-  private static final Pattern NEVER = Pattern.compile("\\s*q\\s*=\\s*0(\\.0*)?\\s*");
+  private static final Pattern ZERO_QUALITY = Pattern.compile("\\s*q\\s*=\\s*0(\\.0*)?\\s*");
 
-  private static final byte[] WITHOUT =
+  private static final byte[] NO_DASHBOARD_TEXT =
       """
       Relais
 
@@ -112,11 +113,11 @@ final class Dashboard implements WebServer.Handler {
   /// The contents of a file.
   ///
   /// @param tag the value of `ETag`
-  private record Form(byte[] bytes, String tag) {
-    static Form of(byte[] bytes) {
+  private record FileContent(byte[] bytes, String tag) {
+    static FileContent of(byte[] bytes) {
       try {
         byte[] hash = MessageDigest.getInstance("SHA-256").digest(bytes);
-        return new Form(bytes, '"' + HexFormat.of().formatHex(hash, 0, TAG_BYTES) + '"');
+        return new FileContent(bytes, '"' + HexFormat.of().formatHex(hash, 0, TAG_BYTES) + '"');
       } catch (NoSuchAlgorithmException e) {
         throw new IllegalStateException("each JDK has SHA-256", e);
       }
@@ -131,7 +132,7 @@ final class Dashboard implements WebServer.Handler {
   private final TrustedProxies proxies;
   private final @Nullable Duration hsts;
   private final Map<String, WebFile> files = new HashMap<>();
-  private final Map<String, Form> read = new ConcurrentHashMap<>();
+  private final Map<String, FileContent> contentCache = new ConcurrentHashMap<>();
 
   /// @param classes the class loader that provides the files. There are no files if the program was
   ///   built without the dashboard
@@ -177,8 +178,8 @@ final class Dashboard implements WebServer.Handler {
         name.substring(name.lastIndexOf('.') + 1), "application/octet-stream");
   }
 
-  private Form form(String name) throws IOException {
-    Form cached = read.get(name);
+  private FileContent cachedContent(String name) throws IOException {
+    FileContent cached = contentCache.get(name);
     if (cached != null) {
       return cached;
     }
@@ -186,8 +187,8 @@ final class Dashboard implements WebServer.Handler {
     if (bytes == null) {
       throw new IllegalStateException(name + " was in the class path at the start");
     }
-    Form content = Form.of(bytes);
-    read.put(name, content);
+    FileContent content = FileContent.of(bytes);
+    contentCache.put(name, content);
     return content;
   }
 
@@ -218,7 +219,7 @@ final class Dashboard implements WebServer.Handler {
   }
 
   private void protect(Exchange exchange) {
-    ApiRouter.protect(exchange);
+    ApiRouter.setSecurityHeaders(exchange);
     Headers headers = exchange.getResponseHeaders();
     HEADERS.forEach(headers::set);
     String host = host(exchange);
@@ -265,7 +266,7 @@ final class Dashboard implements WebServer.Handler {
     }
     String path = exchange.getRequestURI().getPath();
     if (path.equals("/") && files.isEmpty()) {
-      ApiRouter.send(exchange, 200, WITHOUT, "text/plain; charset=utf-8");
+      ApiRouter.send(exchange, 200, NO_DASHBOARD_TEXT, "text/plain; charset=utf-8");
       return;
     }
     if (path.equals(MANUAL)) {
@@ -302,14 +303,17 @@ final class Dashboard implements WebServer.Handler {
     if (bytes == null) {
       throw notFound(exchange);
     }
-    boolean sendsZipped = zipped != null && takesGzip(exchange);
+    boolean sendsZipped = zipped != null && acceptsGzip(exchange);
     if (zipped != null && !sendsZipped) {
       try (var in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
         bytes = in.readAllBytes();
       }
     }
     respond(
-        exchange, new WebFile(name, typeOf(name), "no-cache", zipped), Form.of(bytes), sendsZipped);
+        exchange,
+        new WebFile(name, typeOf(name), "no-cache", zipped),
+        FileContent.of(bytes),
+        sendsZipped);
   }
 
   /// Whether this is a browser's request for a page of the dashboard. Requests from other programs,
@@ -317,13 +321,14 @@ final class Dashboard implements WebServer.Handler {
   private static boolean isPage(Exchange exchange, String path) {
     return exchange.getRequestHeaders().getOrDefault("Accept", List.of()).stream()
             .anyMatch(accepted -> accepted.toLowerCase(Locale.ROOT).contains("text/html"))
-        && OTHERS.stream().noneMatch(prefix -> path.equals(prefix) || path.startsWith(prefix + "/"))
-        && !climbs(exchange.getRequestURI().getRawPath());
+        && NON_DASHBOARD_PATHS.stream()
+            .noneMatch(prefix -> path.equals(prefix) || path.startsWith(prefix + "/"))
+        && !hasDotSegment(exchange.getRequestURI().getRawPath());
   }
 
   /// Whether a path has a `.` or `..` segment, which browsers never send. Checks the raw path,
   /// because encoded segments, such as client IDs, may contain any characters.
-  private static boolean climbs(String rawPath) {
+  private static boolean hasDotSegment(String rawPath) {
     for (String part : rawPath.split("/", -1)) {
       String plain = part.replace("%2e", ".").replace("%2E", ".");
       if (plain.equals(".") || plain.equals("..")) {
@@ -340,11 +345,11 @@ final class Dashboard implements WebServer.Handler {
         file.name().equals(PAGE)
             ? exchange.getRequestURI().getRawPath().split("/", DEPTH_MAX).length - 2
             : 0;
-    String zipped = depth <= 0 && takesGzip(exchange) ? file.zipped() : null;
-    Form content = form(zipped == null ? file.name() : zipped);
+    String zipped = depth <= 0 && acceptsGzip(exchange) ? file.zipped() : null;
+    FileContent content = cachedContent(zipped == null ? file.name() : zipped);
     if (depth > 0) {
       content =
-          new Form(
+          new FileContent(
               new String(content.bytes(), UTF_8)
                   .replace("\"./", "\"" + "../".repeat(depth))
                   .getBytes(UTF_8),
@@ -353,8 +358,8 @@ final class Dashboard implements WebServer.Handler {
     respond(exchange, file, content, zipped != null);
   }
 
-  private static void respond(Exchange exchange, WebFile file, Form content, boolean isZipped)
-      throws IOException {
+  private static void respond(
+      Exchange exchange, WebFile file, FileContent content, boolean isZipped) throws IOException {
     Headers requestHeaders = exchange.getRequestHeaders();
     Headers headers = exchange.getResponseHeaders();
     headers.set("ETag", content.tag());
@@ -362,7 +367,7 @@ final class Dashboard implements WebServer.Handler {
     if (file.zipped() != null) {
       headers.set("Vary", "Accept-Encoding");
     }
-    if (has(requestHeaders.getOrDefault("If-None-Match", List.of()), content.tag())) {
+    if (matchesEtag(requestHeaders.getOrDefault("If-None-Match", List.of()), content.tag())) {
       exchange.sendResponseHeaders(304, -1);
       return;
     }
@@ -381,7 +386,7 @@ final class Dashboard implements WebServer.Handler {
     }
   }
 
-  private static boolean has(List<String> lines, String tag) {
+  private static boolean matchesEtag(List<String> lines, String tag) {
     for (String line : lines) {
       for (String candidate : line.split(",", -1)) {
         String plain = candidate.strip();
@@ -394,13 +399,13 @@ final class Dashboard implements WebServer.Handler {
   }
 
   /// Whether `Accept-Encoding` allows `gzip`. The entry `*` applies only if `gzip` is not listed.
-  private static boolean takesGzip(Exchange exchange) {
+  private static boolean acceptsGzip(Exchange exchange) {
     boolean any = false;
     for (String line : exchange.getRequestHeaders().getOrDefault("Accept-Encoding", List.of())) {
       for (String encoding : line.toLowerCase(Locale.ROOT).split(",", -1)) {
         String[] parts = encoding.split(";", 2);
         String coding = parts[0].strip();
-        boolean accepted = parts.length < 2 || !NEVER.matcher(parts[1]).matches();
+        boolean accepted = parts.length < 2 || !ZERO_QUALITY.matcher(parts[1]).matches();
         if (coding.equals("gzip")) {
           return accepted;
         }

@@ -20,7 +20,7 @@ record TrustedProxies(List<AddressRange> networks, List<String> frameAncestors) 
         settings.frameAncestors());
   }
 
-  private boolean sent(Exchange exchange) {
+  private boolean isFromTrustedProxy(Exchange exchange) {
     return isTrusted(exchange.getRemoteAddress());
   }
 
@@ -32,7 +32,7 @@ record TrustedProxies(List<AddressRange> networks, List<String> frameAncestors) 
   /// connection.
   InetSocketAddress clientOf(Exchange exchange) {
     InetAddress reported =
-        sent(exchange)
+        isFromTrustedProxy(exchange)
             ? Forwarding.client(
                 name -> exchange.getRequestHeaders().getOrDefault(name, List.of()),
                 hop -> isTrusted(new InetSocketAddress(hop, 0)))
@@ -44,7 +44,7 @@ record TrustedProxies(List<AddressRange> networks, List<String> frameAncestors) 
   /// the request comes from a trusted proxy.
   void restoreHost(Exchange exchange) {
     String host = exchange.getRequestHeaders().getFirst("X-Forwarded-Host");
-    if (host != null && sent(exchange)) {
+    if (host != null && isFromTrustedProxy(exchange)) {
       exchange.getRequestHeaders().set("Host", host.split(",", 2)[0].strip());
     }
   }
@@ -52,7 +52,7 @@ record TrustedProxies(List<AddressRange> networks, List<String> frameAncestors) 
   /// Returns the `frame-ancestors` value for the content security policy, or null if no page may
   /// show the response in a frame.
   @Nullable String ancestorsFor(Exchange exchange) {
-    return frameAncestors.isEmpty() || !sent(exchange)
+    return frameAncestors.isEmpty() || !isFromTrustedProxy(exchange)
         ? null
         : frameAncestors.stream()
             .map(ancestor -> ancestor.equals("self") ? "'self'" : ancestor)

@@ -157,7 +157,7 @@ class DashboardTest {
   }
 
   @Test
-  void the_page_is_there_for_whoever_asks_and_is_looked_after_again_each_time() throws IOException {
+  void the_index_page_is_served_to_any_client_and_must_be_revalidated() throws IOException {
     Answer response = get("/", "Accept: */*");
 
     assertThat(response.status()).isEqualTo(200);
@@ -172,7 +172,7 @@ class DashboardTest {
   }
 
   @Test
-  void files_whose_names_have_a_hash_are_kept_for_good() throws IOException {
+  void files_with_hashed_names_are_cached_as_immutable() throws IOException {
     Answer script = get("/assets/index-D5dB.js");
     Answer font = get("/assets/inter-4f.woff2", "Accept-Encoding: gzip");
 
@@ -202,7 +202,8 @@ class DashboardTest {
         "br | false",
         "identity | false",
       })
-  void compressed_goes_to_those_who_take_it(String accepted, boolean taken) throws IOException {
+  void gzip_is_sent_only_to_clients_that_accept_it(String accepted, boolean taken)
+      throws IOException {
     Answer response = get("/assets/index-D5dB.js", "Accept-Encoding: " + accepted);
 
     assertThat(response.headers().get("content-encoding")).isEqualTo(taken ? "gzip" : null);
@@ -214,7 +215,7 @@ class DashboardTest {
   }
 
   @Test
-  void what_a_browser_has_is_not_sent_again() throws IOException {
+  void a_matching_etag_returns_not_modified() throws IOException {
     String plain = get("/").headers().get("etag");
     String zipped = get("/", "Accept-Encoding: gzip").headers().get("etag");
 
@@ -241,7 +242,8 @@ class DashboardTest {
         "/topics?filter=a/b",
         "/apiary",
       })
-  void other_addresses_are_the_page_where_a_browser_asks(String path) throws IOException {
+  void other_paths_return_the_index_page_only_if_the_client_accepts_html(String path)
+      throws IOException {
     Answer page = get(path, BROWSER);
     Answer image = get(path, "Accept: image/avif,*/*;q=0.8");
 
@@ -281,7 +283,7 @@ class DashboardTest {
         "/manual/%2e%2e/index.html",
         "/manual/..%5Cindex.html",
       })
-  void what_is_not_the_dashboards_is_not_found(String path) throws IOException {
+  void paths_outside_the_dashboard_are_not_found(String path) throws IOException {
     Answer response = get(path, BROWSER);
 
     assertThat(response.status()).isEqualTo(404);
@@ -325,7 +327,7 @@ class DashboardTest {
   }
 
   @Test
-  void head_gives_the_same_without_the_file_and_other_methods_are_refused() throws IOException {
+  void head_returns_only_the_headers_and_other_methods_are_refused() throws IOException {
     Answer head = send("HEAD", "/assets/index-D5dB.js", "localhost");
     Answer post = send("POST", "/", "localhost", "Content-Length: 0");
 
@@ -340,7 +342,7 @@ class DashboardTest {
   }
 
   @Test
-  void the_browser_is_told_to_allow_next_to_nothing() throws IOException {
+  void responses_have_restrictive_security_headers() throws IOException {
     Answer response = get("/");
 
     assertThat(response.policy())
@@ -361,7 +363,7 @@ class DashboardTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"localhost", "127.0.0.1:18083", "broker-1.plant.example:80", "[::1]:18083", "a"})
-  void sockets_are_allowed_to_the_host_as_the_browser_calls_it(String host) throws IOException {
+  void the_policy_allows_websockets_to_the_host_in_the_host_header(String host) throws IOException {
     String name = host.replaceAll(":\\d+$", "");
 
     Answer response = send("GET", "/", host);
@@ -388,7 +390,7 @@ class DashboardTest {
         "'none'",
         "é",
       })
-  void a_host_that_is_no_name_gets_into_no_header(String host) throws IOException {
+  void an_invalid_host_header_is_not_copied_into_the_policy(String host) throws IOException {
     Answer response = send("GET", "/", host);
 
     assertThat(response.status()).isEqualTo(200);
@@ -409,7 +411,8 @@ class DashboardTest {
   }
 
   @Test
-  void half_a_dashboard_is_refused_with_what_is_missing() throws IOException {
+  void an_incomplete_dashboard_is_rejected_and_the_error_names_the_missing_file()
+      throws IOException {
     file("files.txt", "index.html\nassets/gone.js\n".getBytes(UTF_8));
 
     assertThatThrownBy(() -> serve(folder))

@@ -29,7 +29,7 @@ public enum AckLevel {
 
   private static final byte[][] LABELS =
       Arrays.stream(ALL).map(level -> level.label().getBytes(US_ASCII)).toArray(byte[][]::new);
-  private static final List<Properties> ANSWERS =
+  private static final List<Properties> ACK_PROPERTIES =
       Arrays.stream(ALL)
           .map(level -> Properties.builder().addUser(PROPERTY, level.label()).build())
           .toList();
@@ -77,7 +77,7 @@ public enum AckLevel {
 
   /// Returns the properties of an acknowledgement that reports this level.
   public Properties answer() {
-    return ANSWERS.get(ordinal());
+    return ACK_PROPERTIES.get(ordinal());
   }
 
   /// Returns the name of this level as shown to clients and in the API.

@@ -81,7 +81,7 @@ public final class Broker implements AutoCloseable {
   public static final String BRIDGE_PREFIX = ConnectionControl.BRIDGE_PREFIX;
 
   private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
-  private static final long GOODBYE_MILLIS = 5_000;
+  private static final long CLOSE_TIMEOUT_MILLIS = 5_000;
 
   private final EventLoopGroup acceptor;
   private final EventLoopGroup group;
@@ -177,8 +177,8 @@ public final class Broker implements AutoCloseable {
             loops.stream().map(Loop::eventLoop).toList(),
             store::logTimeMillis);
     refusals = new RefusalLog(settings.logsRefusals());
-    refusals.tell(this::onFailedHandshake);
-    drops.tell(
+    refusals.setHandshakeListener(this::onFailedHandshake);
+    drops.setSampleListener(
         drop -> {
           events.dropped(drop);
           refusals.onDropped(drop);
@@ -419,7 +419,7 @@ public final class Broker implements AutoCloseable {
     Services before = services;
     services = before.with(settings);
     before.reports().change(settings);
-    system.each((int) settings.mqtt().sysInterval().toSeconds());
+    system.setInterval((int) settings.mqtt().sysInterval().toSeconds());
   }
 
   private long storeAndBufferBytes() {
@@ -490,7 +490,7 @@ public final class Broker implements AutoCloseable {
   public void closeClients() throws InterruptedException {
     listeners.forEach(listener -> listener.listener().stopAccepting());
     eachConnection(connection -> connection.life().shutDown());
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(GOODBYE_MILLIS);
+    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_TIMEOUT_MILLIS);
 
     while (connectionCount.get() > 0 && System.nanoTime() < deadline) {
       TimeUnit.MILLISECONDS.sleep(5);

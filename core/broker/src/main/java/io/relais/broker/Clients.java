@@ -158,7 +158,7 @@ public final class Clients {
             if (live != null) {
               states.add(session == null ? live : withQueue(live, session));
             } else if (session != null) {
-              states.add(away(session));
+              states.add(fromStoredSession(session));
             }
           }
           return states;
@@ -172,7 +172,7 @@ public final class Clients {
 
   /// Returns the state of a client from its stored session alone. The client is offline, or
   /// connected to another node, which has more details.
-  private static ClientState away(KeptSession session) {
+  private static ClientState fromStoredSession(KeptSession session) {
     return new ClientState(
         session.clientId(),
         null,

@@ -34,10 +34,10 @@ public final class Devices {
             open ->
                 adminExecutor
                     .queryLoops(loop -> loop.devices().of(clientIds))
-                    .thenApply(past -> joined(open, past)));
+                    .thenApply(past -> mergeFacts(open, past)));
   }
 
-  private static List<DeviceFacts> joined(
+  private static List<DeviceFacts> mergeFacts(
       Map<String, DeviceFacts.Visit> open, List<DeviceFacts> past) {
     Map<String, DeviceFacts> all = new HashMap<>();
     open.forEach((id, visit) -> all.put(id, DeviceFacts.of(id, visit)));

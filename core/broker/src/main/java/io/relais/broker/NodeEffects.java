@@ -76,7 +76,7 @@ final class NodeEffects implements Effects {
   private final RemoteNodes remote;
   private final Wakes[] wakes;
 
-  private final LoopBackpressure inflow;
+  private final LoopBackpressure backpressure;
   private final long heldBytesMax;
   private final AppliedMessages published;
   private String sender = ""; // the node that sent the current log entry
@@ -100,9 +100,9 @@ final class NodeEffects implements Effects {
       LongSupplier logTimeMillis) {
     this.loops = loops;
     NodeBudgets budgets = loops.getFirst().budgets().ofNode();
-    this.inflow = new LoopBackpressure(budgets);
+    this.backpressure = new LoopBackpressure(budgets);
     this.heldBytesMax = budgets.transitBytesMax();
-    this.published = new AppliedMessages(loops.getFirst().distributor(), inflow);
+    this.published = new AppliedMessages(loops.getFirst().distributor(), backpressure);
     this.tree = tree;
     this.remote = remote;
     this.wakes = new Wakes[loops.size()];
@@ -246,7 +246,7 @@ final class NodeEffects implements Effects {
   @Override
   public void flush() {
     heldBytes = 0;
-    dispatchers.flush(inflow);
+    dispatchers.flush(backpressure);
     if (!changedUsers.isEmpty()) {
       Set<String> changed = Set.copyOf(changedUsers);
       changedUsers.clear();
@@ -262,7 +262,7 @@ final class NodeEffects implements Effects {
     }
     for (int i = 0; i < wakes.length; i++) {
       if (!wakes[i].sessions.isEmpty()) {
-        inflow.execute(loops.get(i).loop(), wakes[i].bytes, wakes[i]);
+        backpressure.execute(loops.get(i).loop(), wakes[i].bytes, wakes[i]);
         wakes[i] = new Wakes();
       }
     }

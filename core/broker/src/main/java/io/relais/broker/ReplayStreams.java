@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 public final class ReplayStreams {
   /// The total size that the streams may have regardless of free disk space. This is also the limit
   /// for an in-memory store.
-  private static final long SMALL_BYTES = 64 << 20;
+  private static final long GUARANTEED_BYTES = 64 << 20;
 
   private static final long POLL_INTERVAL_MILLIS = 1_000;
 
@@ -38,10 +38,10 @@ public final class ReplayStreams {
   private final Store store;
   private final AdminExecutor adminExecutor;
   private final Loop loop;
-  private List<Wanted> wanted = List.of();
+  private List<Wanted> configured = List.of();
   private long configuredBytes;
   private boolean hasBegun;
-  private int unanswered;
+  private int pendingCommands;
 
   ReplayStreams(Store store, Loop loop, AdminExecutor adminExecutor) {
     this.store = store;
@@ -58,8 +58,8 @@ public final class ReplayStreams {
         .execute(
             () -> {
               boolean isSame =
-                  streams.equals(wanted) && (hasBegun || store.replayStreams().all().isEmpty());
-              wanted = streams;
+                  streams.equals(configured) && (hasBegun || store.replayStreams().all().isEmpty());
+              configured = streams;
               configuredBytes = bytesMax;
               if (isSame) {
                 done.complete(null);
@@ -69,7 +69,7 @@ public final class ReplayStreams {
                 if (store.leads()) {
                   submit(new Command.TrimReplayStreams(bytesMax(), List.of()), () -> {});
                 }
-                submit(want(), () -> done.complete(null));
+                submit(wantStreamsCommand(), () -> done.complete(null));
               }
               if (!hasBegun) {
                 hasBegun = true;
@@ -91,9 +91,9 @@ public final class ReplayStreams {
     return store.isShared() ? store.node() : "";
   }
 
-  private Command want() {
+  private Command wantStreamsCommand() {
     List<Command.WantedStream> streams = new ArrayList<>();
-    for (Wanted stream : wanted) {
+    for (Wanted stream : configured) {
       // below 2^53, so that every JSON parser reads the ID exactly
       long id = ThreadLocalRandom.current().nextLong(1, 1L << 53);
       streams.add(
@@ -104,11 +104,11 @@ public final class ReplayStreams {
   }
 
   private void poll() {
-    if (unanswered > 0) {
+    if (pendingCommands > 0) {
       return;
     }
-    if (!wanted.stream().allMatch(this::isStored)) {
-      submit(want(), () -> {});
+    if (!configured.stream().allMatch(this::isStored)) {
+      submit(wantStreamsCommand(), () -> {});
       return;
     }
     List<StreamState> streams = store.replayStreams().all();
@@ -137,7 +137,7 @@ public final class ReplayStreams {
   private void trim(long nowMillis) {
     Streams streams = store.replayStreams();
     List<Command.Cutoff> cutoffs = new ArrayList<>();
-    for (Wanted configuredStream : wanted) {
+    for (Wanted configuredStream : configured) {
       StreamState stream = streams.get(Streams.REPLAY + configuredStream.name);
       long oldestMillis = nowMillis - configuredStream.retention.toMillis();
       if (stream != null
@@ -171,16 +171,16 @@ public final class ReplayStreams {
   private long bytesMax() {
     long used = store.replayStreams().all().stream().mapToLong(StreamState::bytes).sum();
     long room = store.isDurable() ? store.spareBytes() / 2 + used / 2 : 0;
-    return Math.min(configuredBytes, Math.max(SMALL_BYTES, room));
+    return Math.min(configuredBytes, Math.max(GUARANTEED_BYTES, room));
   }
 
   private void submit(Command command, Runnable onDone) {
-    unanswered++;
+    pendingCommands++;
     loop.lane()
         .submit(
             command,
             unused -> {
-              unanswered--;
+              pendingCommands--;
               onDone.run();
             });
   }

@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
 /// Owner: any thread. Limits: the caller chooses the page size.
 public final class Subscriptions {
   private static final int CLIENTS_AT_ONCE = 5_000;
-  private static final long SETTLES_NANOS = TimeUnit.SECONDS.toNanos(2);
-  private static final Executor A_MOMENT_LATER =
+  private static final long RETRY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final Executor RETRY_DELAY_EXECUTOR =
       CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
   private final Store store;
@@ -158,10 +158,10 @@ public final class Subscriptions {
             session ->
                 new ClientSubscriptions(
                     session.clientId(), session.client(), session.subscriptions().all()))
-        .thenCompose(connected -> withThoseAway(clientIds, connected));
+        .thenCompose(connected -> withOfflineClients(clientIds, connected));
   }
 
-  private CompletableFuture<List<ClientSubscriptions>> withThoseAway(
+  private CompletableFuture<List<ClientSubscriptions>> withOfflineClients(
       List<String> clientIds, Map<String, ClientSubscriptions> connected) {
     List<String> others = clientIds.stream().filter(id -> !connected.containsKey(id)).toList();
     return adminExecutor
@@ -188,7 +188,7 @@ public final class Subscriptions {
   /// @return whether the subscription existed. The future fails with [Administration.Refused] if
   ///   the client keeps connecting or disconnecting for two seconds
   public CompletableFuture<Boolean> end(String clientId, SubscriptionFilter filter) {
-    return end(clientId, filter, System.nanoTime() + SETTLES_NANOS);
+    return end(clientId, filter, System.nanoTime() + RETRY_TIMEOUT_NANOS);
   }
 
   private CompletableFuture<Boolean> end(
@@ -204,7 +204,7 @@ public final class Subscriptions {
                     ReasonCode.SESSION_TAKEN_OVER,
                     "The client '" + clientId + "' is connecting or disconnecting; try again");
               }
-              return CompletableFuture.runAsync(() -> {}, A_MOMENT_LATER)
+              return CompletableFuture.runAsync(() -> {}, RETRY_DELAY_EXECUTOR)
                   .thenCompose(unused -> end(clientId, filter, untilNanos));
             });
   }
@@ -404,16 +404,16 @@ public final class Subscriptions {
   /// Returns the subset of these clients that have a subscription that matches the topic, but may
   /// not read the topic. Clients that are not connected are omitted.
   public CompletableFuture<Set<String>> withoutPermission(List<String> clientIds, String topic) {
-    return those(clientIds, outbound -> outbound.holdsBack(topic));
+    return clientsWhere(clientIds, outbound -> outbound.holdsBack(topic));
   }
 
   /// Returns the subset of these clients that receive no more QoS 1 and 2 messages, because they do
   /// not acknowledge any.
   public CompletableFuture<Set<String>> stalled(List<String> clientIds) {
-    return those(clientIds, outbound -> outbound.flow().isStalled());
+    return clientsWhere(clientIds, outbound -> outbound.flow().isStalled());
   }
 
-  private CompletableFuture<Set<String>> those(
+  private CompletableFuture<Set<String>> clientsWhere(
       List<String> clientIds, Predicate<Outbound> condition) {
     return adminExecutor
         .querySessions(clientIds, session -> condition.test(session.outbound()))

@@ -405,7 +405,7 @@ public final class OneLoop implements AutoCloseable {
     applied.flush();
   }
 
-  public void pass(long millis) {
+  public void advanceTime(long millis) {
     nowMillis += millis;
     loop.updateTime();
     tasks.advanceTimeBy(millis, TimeUnit.MILLISECONDS);

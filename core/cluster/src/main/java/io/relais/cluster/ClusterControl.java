@@ -45,9 +45,9 @@ import org.slf4j.LoggerFactory;
 public final class ClusterControl {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterControl.class);
   private static final int MEMBERS_MAX = 15;
-  private static final Duration STORE_MAX = Duration.ofSeconds(15);
-  private static final Duration ELECTION_MAX = Duration.ofSeconds(5);
-  private static final Duration LINKS_MAX = Duration.ofSeconds(1);
+  private static final Duration STORE_TIMEOUT = Duration.ofSeconds(15);
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration LINKS_TIMEOUT = Duration.ofSeconds(1);
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /// Thrown when a request cannot be carried out. The message tells the operator why.
@@ -143,7 +143,7 @@ public final class ClusterControl {
   /// subscribers on those nodes would miss the first QoS 0 messages from this node.
   public void awaitLinks() {
     await(
-        LINKS_MAX,
+        LINKS_TIMEOUT,
         () -> serving(peers.present()).stream().map(Presence::node).allMatch(peers::isLinked));
   }
 
@@ -214,7 +214,7 @@ public final class ClusterControl {
 
   /// Removes a member's vote. Runs on the leader. Until the previous membership change is
   /// committed, the log refuses this request even if the voters would not change.
-  private void takeVote(String member) throws Refused {
+  private void revokeVote(String member) throws Refused {
     lockVoters();
     try {
       Map<String, Presence> present = peers.presentNow();
@@ -290,8 +290,8 @@ public final class ClusterControl {
     if (member.equals(leader())) {
       transfer(null);
     }
-    ask(leader(), Change.REMOVE, member);
-    await(ELECTION_MAX, () -> !isMember(member));
+    requestChange(leader(), Change.REMOVE, member);
+    await(ELECTION_TIMEOUT, () -> !isMember(member));
   }
 
   private void requireMajorityWithout(String member, Map<String, Presence> present) throws Refused {
@@ -374,7 +374,7 @@ public final class ClusterControl {
     Lane lane = requests.lane(Runnable::run);
     lane.submit(members.change(next), result::complete);
     lane.flush();
-    if (!await(STORE_MAX, result::isDone)) {
+    if (!await(STORE_TIMEOUT, result::isDone)) {
       throw new Refused(
           "No majority has confirmed the change yet. Check `relais ctl cluster status`");
     }
@@ -457,8 +457,8 @@ public final class ClusterControl {
                   .formatted(to, members.roster().votes(to) ? "is not ready" : "does not vote"));
     }
     String next = to == null ? candidates.getFirst() : to;
-    ask(leader, Change.TRANSFER, next);
-    await(ELECTION_MAX, () -> next.equals(log.leader()));
+    requestChange(leader, Change.TRANSFER, next);
+    await(ELECTION_TIMEOUT, () -> next.equals(log.leader()));
     return next;
   }
 
@@ -474,7 +474,7 @@ public final class ClusterControl {
   }
 
   private String leader() throws Refused {
-    await(ELECTION_MAX, () -> log.leader() != null);
+    await(ELECTION_TIMEOUT, () -> log.leader() != null);
     String leader = log.leader();
     if (leader == null) {
       ReplicatedLog.External external = log.external();
@@ -490,11 +490,11 @@ public final class ClusterControl {
 
   /// Moves the leadership and all clients away from a member, until [#resume] or its next start.
   public void drain(String member) throws Refused {
-    ask(member, Change.DRAIN, member);
+    requestChange(member, Change.DRAIN, member);
   }
 
   public void resume(String member) throws Refused {
-    ask(member, Change.RESUME, member);
+    requestChange(member, Change.RESUME, member);
   }
 
   private void drainThisNode() throws Refused {
@@ -577,10 +577,13 @@ public final class ClusterControl {
 
   // ---- requests between nodes
 
-  private void ask(String other, Change change, String member) throws Refused {
+  private void requestChange(String other, Change change, String member) throws Refused {
     String refusal;
     try {
-      refusal = other.equals(node) ? onChange(change, member) : peers.ask(other, change, member);
+      refusal =
+          other.equals(node)
+              ? onChange(change, member)
+              : peers.requestChange(other, change, member);
     } catch (IOException e) {
       throw new Refused("The node '" + other + "' is not responding", e);
     }
@@ -593,7 +596,7 @@ public final class ClusterControl {
   String onChange(Change change, String member) {
     try {
       switch (change) {
-        case RESIGN -> takeVote(member);
+        case RESIGN -> revokeVote(member);
         case JOIN -> admit(member);
         case STEP_ASIDE -> letStepAside(member);
         case REMOVE -> dismiss(member);

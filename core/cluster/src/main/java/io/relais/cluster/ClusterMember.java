@@ -90,7 +90,7 @@ final class ClusterMember {
   private final Startup startup;
   private volatile boolean isRepairing;
   // whether this node can step aside, see Majority.hasRoomWithout
-  private volatile boolean isSpared;
+  private volatile boolean canStepAside;
   private volatile boolean hasStarted;
   private volatile @Nullable Long repairedNanos;
   private volatile @Nullable EntryApplier entries;
@@ -125,7 +125,7 @@ final class ClusterMember {
     this.peers = machine.connect(duties, addresses);
     this.search = new ClusterSearch(settings, peers, machine.random());
     this.startup = new Startup(settings, members, verdict, peers, new Starter(), clock);
-    members.followBy(addresses::onRoster);
+    members.setListener(addresses::onRoster);
   }
 
   /// Performs one step of the startup.
@@ -169,13 +169,13 @@ final class ClusterMember {
     monitor.onLog(needsLog && openLog != null ? openLog.closeReason() : null);
     monitor.step(localPresence, cluster, voters, peers.claims().original(), damage);
     if (settings.log() == null) {
-      isSpared = cluster.hasRoomWithout(localPresence.node(), voters);
+      canStepAside = cluster.hasRoomWithout(localPresence.node(), voters);
       String leader = openLog == null ? null : openLog.leader();
       long newest =
           leader == null
               ? Presence.UNKNOWN
               : Math.max(0, Majority.newestApplied(peers.present(), voters, leader));
-      stepAside.step(isDiskFull(), isSpared, localPresence.applied(), newest);
+      stepAside.step(isDiskFull(), canStepAside, localPresence.applied(), newest);
       storeTerms();
     }
     if (running != null) {
@@ -200,7 +200,7 @@ final class ClusterMember {
   /// Whether all nodes must refuse messages. A node that starts with a full disk steps aside as
   /// soon as its log is open, so its restart need not disturb the publishers again.
   private boolean needsRefusals() {
-    return isDiskFull() && !stepAside.isAside() && (hasStarted || !isSpared);
+    return isDiskFull() && !stepAside.isAside() && (hasStarted || !canStepAside);
   }
 
   private boolean wasRepaired() {
@@ -228,7 +228,7 @@ final class ClusterMember {
     }
     if (data != null) {
       data.close();
-      data.own.state.close();
+      data.nodeState.state.close();
     }
   }
 
@@ -275,7 +275,7 @@ final class ClusterMember {
   private boolean grants(String other, Change change) {
     String refusal;
     try {
-      refusal = peers.ask(other, change, settings.node());
+      refusal = peers.requestChange(other, change, settings.node());
     } catch (IOException e) {
       refusal = e.toString();
     }
@@ -354,7 +354,7 @@ final class ClusterMember {
     public void openData(Membership membership) throws IOException, InterruptedException {
       EntryApplier opened = machine.openData(membership);
       entries = opened;
-      members.learn(opened.own.state.documents());
+      members.learn(opened.nodeState.state.documents());
     }
 
     @Override
@@ -365,7 +365,7 @@ final class ClusterMember {
           new CheckpointKeeper(
               machine.checkpoints(),
               peers::present,
-              data.own.tables,
+              data.nodeState.tables,
               requests::wake,
               machine.newThread("relais-checkpoints"),
               clock);
@@ -389,11 +389,11 @@ final class ClusterMember {
               peers,
               opened,
               requests,
-              data.own.state,
+              data.nodeState.state,
               duties,
               clock,
               machine::pause);
-      open = new Open(data.own, requests, order, control);
+      open = new Open(data.nodeState, requests, order, control);
       return opened;
     }
 
@@ -425,7 +425,7 @@ final class ClusterMember {
     }
 
     @Override
-    public CompletableFuture<Boolean> askLeader(Change change) {
+    public CompletableFuture<Boolean> requestFromLeader(Change change) {
       return ClusterMember.this.askLeader(change);
     }
 
@@ -478,7 +478,7 @@ final class ClusterMember {
           ClusterFormats.OWN.newest(),
           data == null ? Presence.UNKNOWN : data.last().index(),
           Peers.REQUESTS,
-          running == null ? null : running.control.limits().wanted(),
+          running == null ? null : running.control.limits().desiredLimits(),
           health(membership, data));
     }
 

@@ -230,7 +230,7 @@ public final class ClusterNode {
               : new ExternalStart(
                   settings, server, data.checkpoints, transfer, peers, data.logFolder, clock);
       connections = new Connections(peers, addresses, transfer, external);
-      addresses.followBy(peers::setMembers);
+      addresses.setListener(peers::setMembers);
       settings.configured().addresses().forEach(peers::addFallbackAddress);
       return peers;
     }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /// Owner: any thread. Only one thread calls [#step].
 final class SharedLimits {
   private static final Logger LOG = LoggerFactory.getLogger(SharedLimits.class);
-  private static final Duration START_MAX = Duration.ofSeconds(5);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration START_POLL_INTERVAL = Duration.ofMillis(100);
 
   private final Clock clock;
@@ -35,7 +35,7 @@ final class SharedLimits {
   private final BooleanSupplier leads;
   private final LongConsumer pause;
   private volatile boolean mayChange; // `begin` has finished, and no change is in flight
-  private volatile @Nullable StoreLimits wanted;
+  private volatile @Nullable StoreLimits desired;
 
   SharedLimits(
       KnownMembers members,
@@ -55,12 +55,12 @@ final class SharedLimits {
   }
 
   /// Returns the limits in this node's configuration, or null if they are not known yet.
-  @Nullable StoreLimits wanted() {
-    return wanted;
+  @Nullable StoreLimits desiredLimits() {
+    return desired;
   }
 
-  void want(StoreLimits limits) {
-    wanted = limits;
+  void setDesiredLimits(StoreLimits limits) {
+    desired = limits;
   }
 
   /// Determines the initial limits. Called before this node has clients. If the other nodes are
@@ -68,14 +68,14 @@ final class SharedLimits {
   ///
   /// @return the limits that should apply now
   StoreLimits begin(StoreLimits localLimits) {
-    want(localLimits);
+    setDesiredLimits(localLimits);
     StoreLimits first = state.hasLimits() ? state.limits() : localLimits;
     long start = clock.nanos();
     while (!first.equals(localLimits) && isComplete(peers.present())) {
       Map<String, Presence> others = peers.presentNow();
       if (others.values().stream()
               .noneMatch(presence -> presence.requests() > 0 && presence.limits() == null)
-          || clock.nanos() - start > START_MAX.toNanos()) {
+          || clock.nanos() - start > START_TIMEOUT.toNanos()) {
         first = agreed(others);
         break;
       }
@@ -91,7 +91,7 @@ final class SharedLimits {
 
   private StoreLimits agreed(Map<String, Presence> others) {
     List<StoreLimits> all = new ArrayList<>();
-    StoreLimits localLimits = wanted;
+    StoreLimits localLimits = desired;
     for (Presence other : others.values()) {
       if (other.limits() != null) {
         all.add(other.limits());

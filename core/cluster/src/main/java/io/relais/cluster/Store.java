@@ -65,7 +65,7 @@ public final class Store implements AutoCloseable {
   public static final long SILENCE_MILLIS_MAX = Order.SILENCE_MILLIS_MAX;
 
   private final String node;
-  private final NodeState own;
+  private final NodeState local;
   private final Order order;
   private final Requests requests;
   private final Bus bus;
@@ -94,7 +94,7 @@ public final class Store implements AutoCloseable {
     this.node = node;
     this.bus = bus;
     this.control = control;
-    this.own = local;
+    this.local = local;
     this.order = order;
     this.requests = requests;
     this.durable = local.tables.isDurable();
@@ -178,7 +178,7 @@ public final class Store implements AutoCloseable {
   ///   applier's thread
   public void start(StoreLimits limits, Effects effects) {
     prepare(limits, effects);
-    requests.arriveAt(applier);
+    requests.setApplier(applier);
     applier.start();
     if (durable) {
       scrubber.start();
@@ -188,21 +188,21 @@ public final class Store implements AutoCloseable {
   /// Like [#start], but does not start the applier thread. For callers that run the steps of the
   /// [Order] themselves.
   void prepare(StoreLimits limits, Effects effects) {
-    own.effects.begin(effects);
+    local.effects.begin(effects);
     order.begin(control == null ? limits : control.limits().begin(limits));
   }
 
   /// Returns the limits that currently apply. In a cluster, they may differ from this node's
   /// configuration. May be called from any thread.
   public StoreLimits limits() {
-    return own.state.limits();
+    return local.state.limits();
   }
 
   /// Announces to the other cluster nodes that this node's configured limits have changed. May be
   /// called from any thread.
   public void wantLimits(StoreLimits limits) {
     if (control != null) {
-      control.limits().want(limits);
+      control.limits().setDesiredLimits(limits);
     }
   }
 
@@ -215,23 +215,23 @@ public final class Store implements AutoCloseable {
 
   /// Whether the store has a session or a will for this client ID. May be called from any thread.
   public boolean hasSession(String clientId) {
-    return own.state.hasSession(clientId);
+    return local.state.hasSession(clientId);
   }
 
   /// Whether the client has a session that outlives its connection. May be called from any thread.
   public boolean isPersistent(String clientId) {
-    return own.state.isPersistent(clientId);
+    return local.state.isPersistent(clientId);
   }
 
   /// Returns the node that has claimed a client's session, or null if no node has. May be called
   /// from any thread.
   public @Nullable String ownerOf(String clientId) {
-    return own.state.ownerOf(clientId);
+    return local.state.ownerOf(clientId);
   }
 
   /// Returns the subscriptions of persistent sessions. May be called from any thread.
   public DurableSubscriptions durable() {
-    return own.state.durable();
+    return local.state.durable();
   }
 
   /// Whether data is synced to this node's disk before an outcome is returned. May be called from
@@ -293,7 +293,7 @@ public final class Store implements AutoCloseable {
   /// node.
   public void tellAbout(Supplier<String> about) {
     if (peers != null) {
-      peers.tellAbout(about);
+      peers.setAbout(about);
     }
   }
 
@@ -338,13 +338,13 @@ public final class Store implements AutoCloseable {
 
   /// May be called from any thread.
   public Users users() {
-    return own.state.users();
+    return local.state.users();
   }
 
   /// Returns the documents that the API stores, for example accounts and bans. May be called from
   /// any thread.
   public Documents documents() {
-    return own.state.documents();
+    return local.state.documents();
   }
 
   /// Returns the [Generation] of this installation. May be called from any thread.
@@ -365,55 +365,55 @@ public final class Store implements AutoCloseable {
   /// Returns the client IDs for which the store has a session or a will, in no particular order.
   /// May be called from any thread.
   public Set<String> clientIds() {
-    return own.state.clientIds();
+    return local.state.clientIds();
   }
 
   /// May be called from any thread.
   public Streams streams() {
-    return own.state.streams();
+    return local.state.streams();
   }
 
   /// May be called from any thread.
   public Births births() {
-    return own.state.births();
+    return local.state.births();
   }
 
   /// Returns the streams that clients can replay. May be called from any thread.
   public Streams replayStreams() {
-    return own.state.replayStreams();
+    return local.state.replayStreams();
   }
 
   public StateSizes sizes() {
-    return own.state.sizes();
+    return local.state.sizes();
   }
 
   /// Sets how long a single node can leave writes unsynced if no client is waiting for them. This
   /// has no effect in a cluster. May be called from any thread.
   public void setSyncInterval(Duration interval) {
-    own.syncSchedule.setInterval(interval);
+    local.syncSchedule.setInterval(interval);
   }
 
   /// Returns how long a message in a stream may have to wait for its sync, or zero if the wait is
   /// too short to matter, as in a cluster. May be called from any thread.
   public Duration syncDelay() {
-    Duration interval = own.syncSchedule.interval();
+    Duration interval = local.syncSchedule.interval();
     return isShared() || interval.compareTo(SyncSchedule.SHORTEST) <= 0 ? Duration.ZERO : interval;
   }
 
   /// May be called from any thread.
   public SyncTimes syncs() {
-    return own.syncs;
+    return local.syncs;
   }
 
   /// May be called from any thread.
   public Replication replication() {
-    return own.replication;
+    return local.replication;
   }
 
   /// Purges the old versions of documents, so that a later [#checkpoint] does not contain them. May
   /// be called from any thread.
   public void purgeDocuments() {
-    Documents.purge(own.tables);
+    Documents.purge(local.tables);
   }
 
   /// Copies the store while it is in use, and verifies the copy. May be called from any thread, and
@@ -423,7 +423,7 @@ public final class Store implements AutoCloseable {
   /// @throws StoreException if the copy fails, or if the store is damaged
   public void checkpoint(Path into) {
     try {
-      own.tables.checkpoint(into);
+      local.tables.checkpoint(into);
       verifyCheckpoint(into);
     } catch (StoreException e) {
       if (e.isDamage()) {
@@ -435,10 +435,10 @@ public final class Store implements AutoCloseable {
 
   private void verifyCheckpoint(Path copy) {
     try {
-      own.tables.verifyCheckpoint(copy);
+      local.tables.verifyCheckpoint(copy);
     } catch (StoreException e) {
       // if this throws, the error names the original file, which the operator can find
-      own.tables.verify();
+      local.tables.verify();
       throw e;
     }
   }
@@ -481,7 +481,7 @@ public final class Store implements AutoCloseable {
   /// the system time, but does not jump when the system clock is set, so convert it with
   /// [#calendar] before showing it to users. May be called from any thread.
   public long logTimeMillis() {
-    return own.logTimeMillis();
+    return local.logTimeMillis();
   }
 
   /// Returns the converter between log time and the times that users see and enter. May be called
@@ -512,6 +512,6 @@ public final class Store implements AutoCloseable {
     }
     bus.close();
     order.close();
-    own.state.close();
+    local.state.close();
   }
 }

@@ -10,7 +10,7 @@ public final class SyncTimes {
   private volatile long count;
   private volatile long nanos;
   private volatile long sinceNanos; // start of the current sync
-  private volatile boolean underWay;
+  private volatile boolean inProgress;
   private final TimeCounts counts = new TimeCounts();
 
   public SyncTimes(Clock clock) {
@@ -19,7 +19,7 @@ public final class SyncTimes {
 
   public void begin() {
     sinceNanos = clock.nanos();
-    underWay = true;
+    inProgress = true;
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // only the applier writes
@@ -28,7 +28,7 @@ public final class SyncTimes {
     nanos += took;
     counts.add(took);
     count++;
-    underWay = false;
+    inProgress = false;
   }
 
   /// The number of syncs.
@@ -48,6 +48,6 @@ public final class SyncTimes {
 
   /// Returns how long the current sync has taken so far, or 0 if no sync is in progress.
   public long underWayNanos() {
-    return underWay ? Math.max(0, clock.nanos() - sinceNanos) : 0;
+    return inProgress ? Math.max(0, clock.nanos() - sinceNanos) : 0;
   }
 }

@@ -22,7 +22,7 @@ public final class TimeCounts {
 
   /// Records a duration. Must be called by the writing thread.
   public void add(long nanos) {
-    int bucket = place(nanos / 1_000);
+    int bucket = bucketOf(nanos / 1_000);
     counts.setRelease(bucket, counts.getPlain(bucket) + 1);
     sumNanos.setRelease(sumNanos.getPlain() + nanos);
   }
@@ -35,10 +35,10 @@ public final class TimeCounts {
   ///
   /// @param micros the limit in microseconds, which must be a power of two
   public static long countBelow(long[] counts, long micros) {
-    return Arrays.stream(counts, 0, place(micros)).sum();
+    return Arrays.stream(counts, 0, bucketOf(micros)).sum();
   }
 
-  private static int place(long micros) {
+  private static int bucketOf(long micros) {
     if (micros < PARTS) {
       return (int) Math.max(0, micros);
     }

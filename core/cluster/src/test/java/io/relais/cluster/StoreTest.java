@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 class StoreTest {
   /// A loop whose tasks wait until the test runs them.
-  private static final class HandLoop {
+  private static final class ManualLoop {
     final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
 
     void runOne() throws InterruptedException {
@@ -43,7 +43,7 @@ class StoreTest {
 
   /// Records the applier's effects. Fails like a broken disk when a message is published on the
   /// topic `fail`.
-  private static final class Noted implements Effects {
+  private static final class RecordingEffects implements Effects {
     final BlockingQueue<String> notes = new LinkedBlockingQueue<>();
 
     @Override
@@ -106,7 +106,7 @@ class StoreTest {
     }
   }
 
-  private final Noted effects = new Noted();
+  private final RecordingEffects effects = new RecordingEffects();
   private final AtomicReference<Throwable> failure = new AtomicReference<>();
   private final CountDownLatch failed = new CountDownLatch(1);
   private final Store store =
@@ -118,7 +118,7 @@ class StoreTest {
             failure.set(error);
             failed.countDown();
           });
-  private final HandLoop loop = new HandLoop();
+  private final ManualLoop loop = new ManualLoop();
   private final Lane lane = store.lane(loop.tasks::add);
 
   @BeforeEach
@@ -138,7 +138,7 @@ class StoreTest {
     lane.submit(new Command.Append(large, "", 0, 0, List.of(), 0), _ -> {});
     lane.flush();
     loop.runOne();
-    var busyLoop = new HandLoop();
+    var busyLoop = new ManualLoop();
     Lane busy = store.lane(busyLoop.tasks::add);
     busy.readRetained("large", null, 1, _ -> {});
     busy.flush();
@@ -158,7 +158,8 @@ class StoreTest {
   }
 
   @Test
-  void nothing_leaves_before_the_flush_and_outcomes_come_in_order_as_one_task() throws Exception {
+  void nothing_is_sent_before_the_flush_and_outcomes_arrive_in_order_as_one_task()
+      throws Exception {
     List<String> order = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       int n = i;
@@ -189,7 +190,7 @@ class StoreTest {
   }
 
   @Test
-  void an_answer_that_cannot_be_handled_does_not_hold_up_the_next_one() throws Exception {
+  void a_callback_that_throws_does_not_block_the_next_outcome() throws Exception {
     List<Outcome> answers = new ArrayList<>();
     lane.submit(
         retain("t/1"),
@@ -239,7 +240,7 @@ class StoreTest {
   }
 
   @Test
-  void a_session_is_woken_before_the_answers_of_the_batch_are_handed_out() throws Exception {
+  void a_session_is_woken_before_the_outcomes_of_the_batch_are_delivered() throws Exception {
     List<String> outcomes = new ArrayList<>();
     lane.submit(
         new Command.Claim("c", "n1", 1, false, true, 60, 10, null),
@@ -268,7 +269,7 @@ class StoreTest {
   }
 
   @Test
-  void what_is_due_happens_without_anything_being_submitted() throws Exception {
+  void a_delayed_message_is_published_when_due_without_further_commands() throws Exception {
     delay("later", 50);
 
     // caused by the Delay command
@@ -289,7 +290,7 @@ class StoreTest {
   }
 
   @Test
-  void an_error_of_the_applier_is_told_and_nothing_is_answered_any_more() throws Exception {
+  void an_applier_failure_is_reported_and_later_commands_get_no_outcome() throws Exception {
     List<Outcome> outcomes = new ArrayList<>();
     delay("fail", 0);
     assertThat(failed.await(10, TimeUnit.SECONDS)).isTrue();
@@ -305,9 +306,10 @@ class StoreTest {
   }
 
   @Test
-  void a_node_with_another_name_lets_go_of_all_that_was_connected() throws Exception {
+  void a_renamed_node_releases_the_sessions_and_exclusive_filters_of_its_old_name()
+      throws Exception {
     var tables = new HeapTables();
-    State before = State.open(tables, new Noted(), restored -> {});
+    State before = State.open(tables, new RecordingEffects(), restored -> {});
     before.apply(new Command.NodeUp("old", 1), 1);
     before.apply(new Command.Claim("c", "old", 1, false, true, 60, 10, null), 1);
     before.apply(new Command.TakeExclusive("transient", "old", 1, "store"), 1);
@@ -315,7 +317,7 @@ class StoreTest {
     List<Object> found = new ArrayList<>();
 
     try (var renamed = Store.ofSingleNode("new", tables, 0, error -> {})) {
-      renamed.start(StoreLimits.defaults(), new Noted());
+      renamed.start(StoreLimits.defaults(), new RecordingEffects());
       Lane renamedLane = renamed.lane(loop.tasks::add);
       renamedLane.submit(new Command.TakeExclusive("other", "new", 1, "store"), found::add);
       renamedLane.look(
@@ -332,10 +334,10 @@ class StoreTest {
   }
 
   @Test
-  void a_start_after_a_kill_looks_once_for_all_who_were_connected() {
+  void a_start_after_a_kill_releases_all_sessions_that_were_connected() {
     int clients = 2 * Command.DISOWNED_MAX + 1;
     var tables = new HeapTables();
-    State killed = State.open(tables, new Noted(), restored -> {});
+    State killed = State.open(tables, new RecordingEffects(), restored -> {});
     killed.apply(new Command.NodeUp("n1", 1), 1);
     for (int i = 0; i < clients; i++) {
       killed.apply(new Command.Claim("c" + i, "n1", 1, false, true, 60, 10, null), 1);
@@ -345,7 +347,7 @@ class StoreTest {
     assertThat(killed.ownedBefore("n1", 2)).hasSize(clients);
 
     Store.ofSingleNode("n1", tables, 0, error -> {});
-    State after = State.open(tables, new Noted(), restored -> {});
+    State after = State.open(tables, new RecordingEffects(), restored -> {});
     assertThat(after.ownedBefore("n1", Long.MAX_VALUE)).isEmpty();
     assertThat(after.clientIds()).hasSize(clients);
   }

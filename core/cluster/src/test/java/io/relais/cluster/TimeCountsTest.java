@@ -18,7 +18,7 @@ class TimeCountsTest {
   }
 
   @Test
-  void what_most_took_is_told_to_an_eighth_over_random_times() {
+  void percentiles_of_random_times_are_accurate_to_an_eighth() {
     var random = new Random(7);
     long[] nanos = new long[1_000];
     for (int i = 0; i < nanos.length; i++) {
@@ -34,7 +34,7 @@ class TimeCountsTest {
   }
 
   @Test
-  void one_slow_among_a_hundred_is_beyond_99_percent_and_two_are_not() {
+  void the_99th_percentile_ignores_one_outlier_in_a_hundred_but_not_two() {
     for (int i = 0; i < 98; i++) {
       times.add(TimeUnit.MILLISECONDS.toNanos(1));
     }
@@ -48,7 +48,7 @@ class TimeCountsTest {
   }
 
   @Test
-  void nothing_takes_nothing_and_the_longest_have_a_place() {
+  void an_empty_histogram_gives_zero_and_extreme_times_are_clamped() {
     assertThat(millis(99)).isZero();
 
     times.add(Long.MAX_VALUE);

@@ -217,7 +217,7 @@ public final class ConnectorThread {
   /// @param reason the reason why messages are delayed although the connector is connected, or null
   ///   when they flow again
   public synchronized void onDelay(@Nullable String reason) {
-    delays.see(reason);
+    delays.update(reason);
     delay = reason;
     if (reason != null) {
       lastError = new LastError(reason, clock.instant());

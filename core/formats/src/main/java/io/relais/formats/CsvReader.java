@@ -13,7 +13,7 @@ public final class CsvReader {
   private final char separator;
   private int at;
   private int line;
-  private int reached = 1;
+  private int currentLine = 1;
   private boolean open;
   private final BitSet quoted = new BitSet();
 
@@ -42,7 +42,7 @@ public final class CsvReader {
     if (at >= text.length()) {
       return null;
     }
-    line = reached;
+    line = currentLine;
     quoted.clear();
     List<String> cells = new ArrayList<>();
     var cell = new StringBuilder();
@@ -50,7 +50,7 @@ public final class CsvReader {
       char next = text.charAt(at++);
       boolean endsLine = next == '\n' || next == '\r' && !text.startsWith("\n", at);
       if (endsLine) {
-        reached++;
+        currentLine++;
       }
       if (open) {
         if (next != '"') {

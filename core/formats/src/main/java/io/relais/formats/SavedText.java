@@ -51,7 +51,7 @@ public final class SavedText {
   private static String checked(byte[] bytes, Predicate<String> isHarmless)
       throws UndecodableTextException {
     String text = lenient(bytes);
-    if (text.indexOf(UNKNOWN) < 0 || isWhole(bytes)) {
+    if (text.indexOf(UNKNOWN) < 0 || isValidEncoding(bytes)) {
       return text;
     }
     int number = 0;
@@ -65,7 +65,7 @@ public final class SavedText {
     return text;
   }
 
-  private static boolean isWhole(byte[] bytes) {
+  private static boolean isValidEncoding(byte[] bytes) {
     try {
       var unused = charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes));
       return true;

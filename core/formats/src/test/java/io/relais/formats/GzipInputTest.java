@@ -59,7 +59,7 @@ class GzipInputTest {
   }
 
   @Test
-  void every_cut_within_a_member_is_an_error() throws IOException {
+  void truncation_anywhere_within_a_member_is_an_error() throws IOException {
     byte[] member = gzip("m v=1".getBytes(UTF_8));
     input.writeBytes(member);
     input.writeBytes(member);

@@ -14,7 +14,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SavedTextTest {
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void unicode_gives_the_same_text_with_and_without_a_mark(Charset charset) throws IOException {
+  void unicode_gives_the_same_text_with_and_without_a_byte_order_mark(Charset charset)
+      throws IOException {
     assertThat(SavedText.strict("a: Küche\r\n".getBytes(charset))).isEqualTo("a: Küche\r\n");
     assertThat(SavedText.strict("\uFEFFa: Küche".getBytes(charset))).isEqualTo("a: Küche");
   }
@@ -30,7 +31,7 @@ class SavedTextTest {
   }
 
   @Test
-  void a_replacement_character_that_was_written_is_text() throws IOException {
+  void a_literal_replacement_character_is_valid_text() throws IOException {
     assertThat(SavedText.strict("a\uFFFD".getBytes(UTF_8))).isEqualTo("a\uFFFD");
   }
 }

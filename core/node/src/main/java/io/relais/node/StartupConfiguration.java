@@ -61,10 +61,10 @@ record StartupConfiguration(
               : given.withStored(stored, recorded);
       var startup =
           new StartupConfiguration(loaded, stored, null, open(loaded, first, opener, features));
-      tell(given, loaded, stored, options);
+      reportStoredValues(given, loaded, stored, options);
       return startup;
     } catch (IOException | InvalidConfiguration e) {
-      if (stored == Stored.NONE || !store.isShared() || checksClientsOnlyWith(stored, given)) {
+      if (stored == Stored.NONE || !store.isShared() || clientChecksDependOn(stored, given)) {
         throw e;
       }
       LOG.warn(LiveConfiguration.CONFIG_REJECTED_WARNING, stored.revision(), e.getMessage());
@@ -73,7 +73,7 @@ record StartupConfiguration(
     }
   }
 
-  private static boolean checksClientsOnlyWith(Stored stored, Loaded given) {
+  private static boolean clientChecksDependOn(Stored stored, Loaded given) {
     var local = given.configuration().authentication();
     return stored.values().keySet().stream()
         .anyMatch(
@@ -97,7 +97,8 @@ record StartupConfiguration(
     return new AuthenticationSources(first, opener, loaded.configuration());
   }
 
-  private static void tell(Loaded given, Loaded loaded, Stored stored, NodeOptions options) {
+  private static void reportStoredValues(
+      Loaded given, Loaded loaded, Stored stored, NodeOptions options) {
     loaded.warnings().stream()
         .filter(warning -> !given.warnings().contains(warning))
         .forEach(LOG::warn);

@@ -118,7 +118,7 @@ class FeaturesTest {
   }
 
   @Test
-  void a_needed_feature_starts_first_and_once_and_closes_last() throws IOException {
+  void a_required_feature_starts_first_and_only_once_and_closes_last() throws IOException {
     start("hello").close();
     assertThat(events)
         .containsExactly(
@@ -147,13 +147,13 @@ class FeaturesTest {
   }
 
   @Test
-  void a_failed_start_closes_those_that_run() {
+  void a_failed_start_closes_the_features_that_are_running() {
     assertThatThrownBy(() -> start("rude")).hasMessage("greeting.text is rude");
     assertThat(events).containsExactly("needed starts", "needed closes");
   }
 
   @Test
-  void a_source_of_messages_changes_after_the_features_that_start_later() throws IOException {
+  void a_message_source_is_reconfigured_after_the_features_that_start_later() throws IOException {
     var source =
         new Feature() {
           @Override

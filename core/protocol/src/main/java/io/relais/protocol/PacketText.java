@@ -18,12 +18,12 @@ public final class PacketText {
 
   private final StringBuilder text = new StringBuilder(128);
   private final ProtocolVersion version;
-  private final boolean discreet;
+  private final boolean redacts;
   private final int charsMax;
 
   private PacketText(ProtocolVersion version, boolean redacts, int charsMax) {
     this.version = version;
-    this.discreet = redacts;
+    this.redacts = redacts;
     this.charsMax = charsMax;
   }
 
@@ -34,14 +34,14 @@ public final class PacketText {
 
   /// Formats a packet for operators. Shows the size of the payload instead of its contents, and
   /// hides authentication data and user names that may be tokens.
-  public static String told(Packet packet, ProtocolVersion version, int charsMax) {
+  public static String describe(Packet packet, ProtocolVersion version, int charsMax) {
     return cut(new PacketText(version, true, charsMax).write(packet), charsMax);
   }
 
   /// Formats a PUBLISH view for operators. Its topic must already have been validated.
   ///
   /// @param payloadBytes the size of the payload, which need not be in the view
-  public static String told(PublishView view, int payloadBytes, int charsMax) {
+  public static String describe(PublishView view, int payloadBytes, int charsMax) {
     var to = new PacketText(view.version(), true, charsMax);
     to.text.append(PacketType.PUBLISH);
     to.flags(view.qos(), view.retain(), view.dup());
@@ -57,11 +57,11 @@ public final class PacketText {
   public static String cut(CharSequence value, int charsMax) {
     return value.length() <= charsMax
         ? value.toString()
-        : value.subSequence(0, whole(value, charsMax)) + " ...";
+        : value.subSequence(0, truncationIndex(value, charsMax)) + " ...";
   }
 
   /// Returns `chars`, reduced by one if truncating there would split a surrogate pair.
-  private static int whole(CharSequence text, int chars) {
+  private static int truncationIndex(CharSequence text, int chars) {
     return chars > 0 && Character.isHighSurrogate(text.charAt(chars - 1)) ? chars - 1 : chars;
   }
 
@@ -94,7 +94,7 @@ public final class PacketText {
       case Packet.Subscribe p -> {
         text.append(" id=").append(p.packetId());
         for (Packet.Subscription s : p.subscriptions()) {
-          if (isLong(p.subscriptions().size(), "filters")) {
+          if (truncateIfTooLong(p.subscriptions().size(), "filters")) {
             break;
           }
           text.append(' ').append(word(s.filter())).append(" q").append(s.qos());
@@ -108,7 +108,7 @@ public final class PacketText {
       case Packet.Unsubscribe p -> {
         text.append(" id=").append(p.packetId());
         for (String filter : p.filters()) {
-          if (isLong(p.filters().size(), "filters")) {
+          if (truncateIfTooLong(p.filters().size(), "filters")) {
             break;
           }
           text.append(' ').append(word(filter));
@@ -128,11 +128,11 @@ public final class PacketText {
 
   /// Whether the text has exceeded its limit. If so, truncates it and appends the total number of
   /// items.
-  private boolean isLong(int count, String itemName) {
+  private boolean truncateIfTooLong(int count, String itemName) {
     if (text.length() <= charsMax) {
       return false;
     }
-    text.setLength(whole(text, Math.max(0, charsMax - 24)));
+    text.setLength(truncationIndex(text, Math.max(0, charsMax - 24)));
     text.append(" ... (").append(count).append(' ').append(itemName).append(')');
     return true;
   }
@@ -160,7 +160,7 @@ public final class PacketText {
 
   /// Whether a user name should be hidden, because some clients send their token as the user name.
   private boolean mayBeToken(String username) {
-    return discreet && (username.length() > USERNAME_SHOWN_MAX || username.startsWith("eyJ"));
+    return redacts && (username.length() > USERNAME_SHOWN_MAX || username.startsWith("eyJ"));
   }
 
   private StringBuilder ack(int packetId, ReasonCode reason, Properties properties) {
@@ -180,7 +180,7 @@ public final class PacketText {
   private StringBuilder reasons(int packetId, List<ReasonCode> reasons, Properties properties) {
     text.append(" id=").append(packetId);
     for (ReasonCode reason : reasons) {
-      if (isLong(reasons.size(), "reasons")) {
+      if (truncateIfTooLong(reasons.size(), "reasons")) {
         break;
       }
       text.append(' ').append(hex(version.isV5() || !reason.isError() ? reason.code() : 0x80));
@@ -190,7 +190,7 @@ public final class PacketText {
 
   private StringBuilder properties(Properties properties) {
     for (Properties.Entry entry : properties.entries()) {
-      if (isLong(properties.entries().size(), "properties")) {
+      if (truncateIfTooLong(properties.entries().size(), "properties")) {
         break;
       }
       text.append(' ');
@@ -210,10 +210,10 @@ public final class PacketText {
   }
 
   private String binary(Property property, byte[] value) {
-    if (discreet && property == Property.AUTHENTICATION_DATA) {
+    if (redacts && property == Property.AUTHENTICATION_DATA) {
       return HIDDEN;
     }
-    return discreet && value.length > SHOWN_MAX
+    return redacts && value.length > SHOWN_MAX
         ? "(" + value.length + " bytes)"
         : "hex:" + HexFormat.of().formatHex(value);
   }
@@ -239,11 +239,14 @@ public final class PacketText {
   }
 
   private String cut(String text) {
-    return discreet && text.length() > SHOWN_MAX ? shortened(text) : text;
+    return redacts && text.length() > SHOWN_MAX ? shortened(text) : text;
   }
 
   private static String shortened(String text) {
-    return text.substring(0, whole(text, SHOWN_MAX)) + "...(" + text.length() + " characters)";
+    return text.substring(0, truncationIndex(text, SHOWN_MAX))
+        + "...("
+        + text.length()
+        + " characters)";
   }
 
   private static String quoted(String text) {
@@ -251,7 +254,7 @@ public final class PacketText {
   }
 
   private String payload(byte[] payload) {
-    if (discreet || payload.length > SHOWN_MAX) {
+    if (redacts || payload.length > SHOWN_MAX) {
       return "(" + payload.length + " bytes)";
     }
     String read = new String(payload, UTF_8);

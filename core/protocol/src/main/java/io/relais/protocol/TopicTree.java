@@ -44,14 +44,18 @@ public final class TopicTree<T> {
     volatile @Nullable T value;
 
     /// The value of the filter that consists of the path to this node, followed by `#`.
-    volatile @Nullable T many;
+    volatile @Nullable T multiLevelValue;
 
     Node(String level) {
       this.level = level;
     }
 
     boolean isUnused() {
-      return value == null && many == null && plus == null && onlyChild == null && children == null;
+      return value == null
+          && multiLevelValue == null
+          && plus == null
+          && onlyChild == null
+          && children == null;
     }
 
     @Nullable Node<T> named(String level) {
@@ -136,7 +140,7 @@ public final class TopicTree<T> {
         return node.value;
       }
       if (level.equals("#")) {
-        return node.many;
+        return node.multiLevelValue;
       }
       Node<T> child = node.child(level);
       if (child == null) {
@@ -159,11 +163,11 @@ public final class TopicTree<T> {
         break;
       }
       if (level.equals("#")) {
-        before = node.many;
-        node.many = value;
+        before = node.multiLevelValue;
+        node.multiLevelValue = value;
         break;
       }
-      node = node.childOrNew(shared(level));
+      node = node.childOrNew(deduplicate(level));
     }
     if (before == null) {
       size.incrementAndGet();
@@ -174,7 +178,7 @@ public final class TopicTree<T> {
   /// Returns a cached instance of the level string if there is one. The filters of a device fleet
   /// have most levels in common, so deduplication saves memory and lets a search find the strings
   /// in the CPU cache.
-  private static String shared(String level) {
+  private static String deduplicate(String level) {
     int slot = level.hashCode() & (RECENT_LEVELS.length - 1);
     String known = RECENT_LEVELS[slot];
     if (level.equals(known)) {
@@ -202,8 +206,8 @@ public final class TopicTree<T> {
         break;
       }
       if (level.equals("#")) {
-        before = node.many;
-        node.many = null;
+        before = node.multiLevelValue;
+        node.multiLevelValue = null;
         break;
       }
       Node<T> child = node.child(level);
@@ -241,7 +245,7 @@ public final class TopicTree<T> {
     while (true) {
       boolean wild = at > 0 || !system; // [MQTT-4.7.2-1] [v3:MQTT-4.7.2-1]
       if (wild) {
-        accept(node.many, found);
+        accept(node.multiLevelValue, found);
       }
       Node<T> plus = null;
       Node<T> next = null;
@@ -298,7 +302,7 @@ public final class TopicTree<T> {
       if (step.level != null) {
         path.append('/');
       }
-      T multiLevelValue = step.node.many;
+      T multiLevelValue = step.node.multiLevelValue;
       if (multiLevelValue != null) {
         visitor.accept(path + "#", multiLevelValue);
       }

@@ -29,7 +29,7 @@ class CodecPropertiesTest {
   }
 
   @Test
-  void random_bytes_give_a_packet_or_malformed_packet_and_both_faces_agree() {
+  void random_bytes_decode_or_are_malformed_and_records_and_views_agree() {
     Cases.run(
         40_000,
         random -> {
@@ -41,18 +41,18 @@ class CodecPropertiesTest {
             bytes[0] = (byte) type.headerByte();
           }
 
-          checkAnswers(random, bytes);
+          checkDecoding(random, bytes);
         });
   }
 
   @Test
-  void mutated_packets_give_a_packet_or_malformed_packet_and_both_faces_agree() {
+  void mutated_packets_decode_or_are_malformed_and_records_and_views_agree() {
     Cases.run(
         40_000,
         random -> {
           byte[] bytes = mutated(random, valid(random));
 
-          checkAnswers(random, bytes);
+          checkDecoding(random, bytes);
         });
   }
 
@@ -88,7 +88,7 @@ class CodecPropertiesTest {
   /// Checks that the packet decoder and the views give the same result, and that an accepted packet
   /// survives a round trip. Also checks that bytes outside the packet have no effect, by
   /// surrounding the packet with a random filler byte.
-  private static void checkAnswers(Random random, byte[] bytes) {
+  private static void checkDecoding(Random random, byte[] bytes) {
     ProtocolVersion v = RandomPackets.oneOf(random, ProtocolVersion.values());
     Sender from = RandomPackets.oneOf(random, Sender.values());
 
@@ -139,7 +139,7 @@ class CodecPropertiesTest {
       ProtocolVersion v, byte[] a, int at, int end, PublishView checked) {
     PublishView trusted = new PublishView();
     PacketDecoder.publishTrusted(v, a, at, end, trusted);
-    assertThat(places(trusted)).isEqualTo(places(checked));
+    assertThat(layout(trusted)).isEqualTo(layout(checked));
 
     byte[] forwarded = new byte[trusted.forwardableLength()];
     if (trusted.copyForwardable(forwarded, 0) != forwarded.length) {
@@ -158,7 +158,7 @@ class CodecPropertiesTest {
         .isEqualTo(expected);
   }
 
-  private static List<Object> places(PublishView view) {
+  private static List<Object> layout(PublishView view) {
     return List.of(
         view.version(),
         view.start(),

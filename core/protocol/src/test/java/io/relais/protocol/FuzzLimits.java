@@ -16,7 +16,7 @@ final class FuzzLimits {
 
   /// The allocation limit under Jazzer, whose instrumentation allocates up to fifty times as much
   /// as the parser itself.
-  private static final Limit WATCHED_ALLOCATION =
+  private static final Limit INSTRUMENTED_ALLOCATION =
       new Limit("bytes of memory", THREADS::getCurrentThreadAllocatedBytes, 32 << 20, 50_000);
 
   private static final Limit TIME =
@@ -32,7 +32,7 @@ final class FuzzLimits {
   }
 
   static void search(FuzzTarget target, byte[] input) throws Exception {
-    run(target, FuzzInputs.expanded(input), WATCHED_ALLOCATION, TIME);
+    run(target, FuzzInputs.expanded(input), INSTRUMENTED_ALLOCATION, TIME);
   }
 
   private static void run(FuzzTarget target, byte[] input, Limit... limits) throws Exception {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class FuzzTargetTest {
   @Test
-  void repetitions_are_written_out_up_to_a_limit() {
+  void repetitions_are_expanded_up_to_a_limit() {
     assertThat(expanded("a<<3*b\n>>c<<0*d>><<x")).isEqualTo("ab\nb\nb\nc<<x");
     assertThat(expanded("<<999999*a>><<999999*b>>end")).hasSize(300_000).endsWith("end");
   }
@@ -19,10 +19,10 @@ class FuzzTargetTest {
   }
 
   @Test
-  void memory_for_an_announced_length_is_a_finding() {
+  void allocating_memory_for_a_declared_length_is_a_finding() {
     var trusting =
         new FuzzTarget() {
-          byte[] kept = {};
+          byte[] buffer = {};
 
           @Override
           public List<byte[]> seeds() {
@@ -31,17 +31,17 @@ class FuzzTargetTest {
 
           @Override
           public void parse(byte[] input) {
-            kept = new byte[input[0] << 20];
+            buffer = new byte[input[0] << 20];
           }
         };
 
     assertThatThrownBy(() -> FuzzLimits.replay(trusting, new byte[] {40}))
         .hasMessageContaining("bytes of memory");
-    assertThat(trusting.kept).hasSize(40 << 20);
+    assertThat(trusting.buffer).hasSize(40 << 20);
   }
 
   @Test
-  void an_outcome_that_depends_on_the_pieces_is_a_finding() {
+  void an_outcome_that_depends_on_how_the_input_is_split_is_a_finding() {
     assertThatThrownBy(() -> FuzzInputs.inPieces(new byte[2], pieces -> "got " + pieces.size()))
         .hasMessageContainingAll("got 1", "got 2");
   }

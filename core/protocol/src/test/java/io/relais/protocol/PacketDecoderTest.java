@@ -28,7 +28,7 @@ class PacketDecoderTest {
     "30 80 80 80 01, 2097157",
     "30 FF FF FF 7F, 268435460",
   })
-  void the_frame_length_is_the_remaining_length_and_its_header(String header, int length)
+  void the_frame_length_is_the_remaining_length_plus_the_fixed_header(String header, int length)
       throws Exception {
     byte[] bytes = hex(header);
 
@@ -46,7 +46,7 @@ class PacketDecoderTest {
     "40 03 00 01 10, 0",
     "40 81 00 01, 0"
   })
-  void only_a_valid_puback_without_a_reason_takes_the_shortcut(String packet, int packetId) {
+  void only_a_valid_puback_without_a_reason_takes_the_fast_path(String packet, int packetId) {
     byte[] bytes = hex(packet);
 
     assertThat(PacketDecoder.plainPubackId(bytes, 0, bytes.length)).isEqualTo(packetId);
@@ -87,12 +87,12 @@ class PacketDecoderTest {
     "47 45 54 20, -1",
     "'', -1",
   })
-  void the_level_of_a_connect_is_told_even_if_it_is_not_spoken_here(String bytes, int level) {
+  void the_protocol_level_of_a_connect_is_read_even_if_it_is_unsupported(String bytes, int level) {
     assertThat(PacketDecoder.connectLevel(hex(bytes), 0, hex(bytes).length)).isEqualTo(level);
   }
 
   @Test
-  void a_publish_view_tells_where_everything_stands() throws Exception {
+  void a_publish_view_exposes_the_offsets_and_values_of_all_fields() throws Exception {
     byte[] bytes =
         hex("FF FF 3B 15 00 03 61 2F 62 00 07 0D 23 00 05 02 00 00 00 3C 26 00 00 00 00 78 79 FF");
     PublishView view = new PublishView();
@@ -120,7 +120,7 @@ class PacketDecoderTest {
   }
 
   @Test
-  void a_view_forgets_the_packet_before() throws Exception {
+  void a_reused_view_keeps_nothing_from_the_previous_packet() throws Exception {
     byte[] rich = hex("32 0F 00 01 61 00 07 08 23 00 05 02 00 00 00 3C 78");
     byte[] plain = hex("30 03 00 01 61");
     PublishView view = new PublishView();
@@ -140,7 +140,7 @@ class PacketDecoderTest {
   }
 
   @Test
-  void a_view_is_made_of_its_own_types_only() {
+  void a_view_rejects_other_packet_types() {
     byte[] ping = hex("C0 00");
 
     assertThatThrownBy(
@@ -178,7 +178,7 @@ class PacketDecoderTest {
   }
 
   @Test
-  void a_view_without_user_properties_has_none_of_the_packet_before() throws Exception {
+  void a_reused_view_keeps_no_user_properties_from_the_previous_packet() throws Exception {
     byte[] with = hex("30 0B 00 01 74 07 26 00 01 61 00 01 62");
     byte[] without = hex("30 08 00 01 74 04 03 00 01 61");
     byte[] plain = hex("30 03 00 01 74");

@@ -26,7 +26,7 @@ class PacketEncoderTest {
     "PUBCOMP, 256, 0x92, MQTT_5, 7003010092",
     "PUBACK, 1, 0x87, MQTT_3_1_1, 40020001",
   })
-  void an_ack_in_its_short_form_has_a_reason_only_where_it_says_something(
+  void a_short_ack_has_a_reason_code_only_in_mqtt_5_and_only_if_it_is_not_zero(
       PacketType type, int id, String reason, ProtocolVersion v, String expected) {
     byte[] out = new byte[6];
 
@@ -83,7 +83,7 @@ class PacketEncoderTest {
   }
 
   @Test
-  void what_a_version_cannot_say_is_refused() {
+  void a_packet_that_the_version_cannot_express_is_refused() {
     Packet moved = new Packet.Connack(false, ReasonCode.MALFORMED_PACKET, Properties.NONE);
     Packet denied = new Packet.Suback(1, Properties.NONE, List.of(ReasonCode.NOT_AUTHORIZED));
     Packet auth = new Packet.Auth(ReasonCode.SUCCESS, Properties.NONE);

@@ -20,14 +20,14 @@ class PacketTextTest {
   }
 
   @Test
-  void neither_passwords_nor_authentication_data_nor_payloads_are_told() {
+  void passwords_authentication_data_and_payloads_are_hidden() {
     Properties properties =
         Properties.builder()
             .add(Property.AUTHENTICATION_METHOD, "SCRAM")
             .add(Property.AUTHENTICATION_DATA, SECRET)
             .build();
 
-    String text = PacketText.told(connect("ann", properties), MQTT_5, 1_000);
+    String text = PacketText.describe(connect("ann", properties), MQTT_5, 1_000);
 
     assertThat(text)
         .isEqualTo(
@@ -37,16 +37,16 @@ class PacketTextTest {
   }
 
   @Test
-  void a_token_in_the_place_of_the_user_name_is_not_told() {
+  void a_token_used_as_the_user_name_is_hidden() {
     String token = "eyJhbGciOiJIUzI1NiJ9.e30.c2lnbmF0dXJl";
 
-    assertThat(PacketText.told(connect(token, Properties.NONE), MQTT_5, 1_000))
+    assertThat(PacketText.describe(connect(token, Properties.NONE), MQTT_5, 1_000))
         .contains("username=... ")
         .doesNotContain("eyJ");
   }
 
   @Test
-  void a_packet_of_any_size_gives_a_text_that_is_bounded() {
+  void the_description_has_a_bounded_length_for_any_packet_size() {
     List<Packet.Subscription> many = new ArrayList<>();
     for (int i = 0; i < 10_000; i++) {
       many.add(new Packet.Subscription("plant/" + i, 1, false, false, 0));
@@ -59,14 +59,14 @@ class PacketTextTest {
     var publish =
         new Packet.Publish(false, 0, false, "x😀".repeat(20_000), 0, properties.build(), SECRET);
 
-    assertThat(PacketText.told(subscribe, MQTT_5, 300)).hasSizeBetween(200, 400);
-    String text = PacketText.told(publish, MQTT_5, 1_000);
+    assertThat(PacketText.describe(subscribe, MQTT_5, 300)).hasSizeBetween(200, 400);
+    String text = PacketText.describe(publish, MQTT_5, 1_000);
     assertThat(text).hasSizeBetween(500, 1_010);
     assertThat(StandardCharsets.UTF_8.newEncoder().canEncode(text)).as("no half pairs").isTrue();
   }
 
   @Test
-  void a_view_is_told_like_the_packet_that_it_makes() throws MalformedPacket {
+  void a_view_has_the_same_description_as_its_packet() throws MalformedPacket {
     var packet =
         new Packet.Publish(
             true,
@@ -82,7 +82,8 @@ class PacketTextTest {
 
     PacketDecoder.publish(MQTT_5, Sender.CLIENT, bytes, 0, bytes.length, view);
 
-    assertThat(PacketText.told(view, 6, 1_000)).isEqualTo(PacketText.told(packet, MQTT_5, 1_000));
+    assertThat(PacketText.describe(view, 6, 1_000))
+        .isEqualTo(PacketText.describe(packet, MQTT_5, 1_000));
     assertThat(PacketText.of(new Packet.Pingreq(), MQTT_3_1_1)).isEqualTo("PINGREQ");
   }
 }

@@ -61,7 +61,7 @@ class PacketVectorsTest {
 
   @ParameterizedTest
   @MethodSource("accepted")
-  void what_the_encoder_makes_of_a_packet_decodes_to_the_same_packet(Vector row) throws Exception {
+  void an_encoded_packet_decodes_to_the_same_packet(Vector row) throws Exception {
     Packet packet = decode(row);
     byte[] out = new byte[PacketEncoder.size(packet, row.version())];
 
@@ -72,7 +72,7 @@ class PacketVectorsTest {
 
   @ParameterizedTest
   @MethodSource("accepted")
-  void the_frame_is_known_as_soon_as_its_header_is_whole(Vector row) throws Exception {
+  void the_frame_length_is_known_as_soon_as_the_header_is_complete(Vector row) throws Exception {
     byte[] bytes = row.bytes();
     int headerLength = 1 + PacketEncoder.variableSize(bytes.length - 2);
 
@@ -96,7 +96,7 @@ class PacketVectorsTest {
 
   @ParameterizedTest
   @MethodSource("accepted")
-  void a_packet_that_breaks_off_is_refused(Vector row) {
+  void a_truncated_packet_is_refused(Vector row) {
     for (int end = 0; end < row.bytes().length; end++) {
       byte[] part = Arrays.copyOf(row.bytes(), end);
       assertThatThrownBy(() -> decode(row, part, 0, part.length))
@@ -105,7 +105,7 @@ class PacketVectorsTest {
   }
 
   @Test
-  void the_table_has_every_packet_type_and_property_both_well_and_ill_formed() {
+  void the_table_covers_every_property_and_valid_and_malformed_packets_of_every_type() {
     Set<PacketType> accepted = EnumSet.noneOf(PacketType.class);
     Set<PacketType> refused = EnumSet.noneOf(PacketType.class);
     StringBuilder notations = new StringBuilder();

@@ -39,7 +39,7 @@ class TopicTreeTest {
     "a/+/#, a/$x, true",
     "A, a, false",
   })
-  void a_filter_takes_in_the_topics_that_the_standard_says(
+  void a_filter_matches_topics_as_the_standard_specifies(
       String filter, String topic, boolean expected) {
     TopicTree<String> tree = new TopicTree<>();
     tree.put(filter, filter);
@@ -52,7 +52,7 @@ class TopicTreeTest {
   }
 
   @Test
-  void the_tree_equals_the_naive_matcher_and_a_map_over_random_histories() {
+  void the_tree_agrees_with_the_naive_matcher_and_a_map_after_random_operations() {
     Cases.run(
         3_000,
         random -> {
@@ -121,7 +121,8 @@ class TopicTreeTest {
   }
 
   @Test
-  void readers_see_every_lasting_filter_and_no_exception_under_a_writer() throws Exception {
+  void readers_see_every_unchanged_filter_and_never_fail_during_concurrent_writes()
+      throws Exception {
     TopicTree<String> tree = new TopicTree<>();
     List<String> unchanged = List.of("a/b", "+/b", "a/#", "#", "a/+");
     unchanged.forEach(filter -> tree.put(filter, filter));

@@ -20,14 +20,14 @@ class TopicsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "a\0b", "\0", "\uD800", "a\uDC00b", "\uD83D"})
-  void what_is_no_mqtt_string_is_neither(String text) {
+  void an_empty_or_invalid_mqtt_string_is_neither_a_topic_nor_a_filter(String text) {
     assertThat(Topics.problemWithName(text)).isNotBlank();
     assertThat(Topics.problemWithFilter(text)).isNotBlank();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"#", "+", "a/#", "+/a/+", "/+", "+/", "+/#", "/#", "$share/+/#"})
-  void a_wildcard_that_fills_its_level_makes_a_filter_and_no_topic(String filter) {
+  void a_wildcard_that_fills_its_level_is_valid_in_a_filter_but_not_in_a_topic(String filter) {
     assertThat(Topics.problemWithFilter(filter)).isNull();
     assertThat(Topics.problemWithName(filter)).contains("wildcard");
   }
@@ -35,7 +35,7 @@ class TopicsTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"a#", "#a", "#/a", "a/#/b", "a+", "+a", "a/b+/c", "++", "##", "/##", "+#"})
-  void a_wildcard_out_of_place_makes_neither(String filter) {
+  void a_misplaced_wildcard_is_invalid_in_both_topics_and_filters(String filter) {
     assertThat(Topics.problemWithFilter(filter)).contains("index");
     assertThat(Topics.problemWithName(filter)).contains("index");
   }
@@ -60,7 +60,7 @@ class TopicsTest {
     "$exclusive, PLAIN, , $exclusive",
     "$SYS/#, PLAIN, , $SYS/#",
   })
-  void a_subscription_filter_tells_its_parts_and_gives_its_text_back(
+  void a_subscription_filter_is_parsed_into_its_parts_and_keeps_its_text(
       String text, Kind kind, String group, String filter) throws Exception {
     SubscriptionFilter parsed = SubscriptionFilter.parse(text);
 
@@ -86,7 +86,7 @@ class TopicsTest {
         "$exclusive/",
         "$exclusive/a+",
       })
-  void a_filter_that_is_none_is_refused_with_a_sentence(String text) {
+  void an_invalid_filter_is_refused_with_an_explanation(String text) {
     assertThatThrownBy(() -> SubscriptionFilter.parse(text))
         .asInstanceOf(InstanceOfAssertFactories.type(MalformedPacket.class))
         .returns(ReasonCode.TOPIC_FILTER_INVALID, MalformedPacket::reason)

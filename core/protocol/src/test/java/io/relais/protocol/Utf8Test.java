@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class Utf8Test {
   @Test
-  void every_character_but_u0000_and_surrogates_is_taken_and_written_as_the_platform_does() {
+  void every_character_but_u0000_and_surrogates_is_accepted_and_encoded_as_in_the_jdk() {
     for (int point = 1; point <= Character.MAX_CODE_POINT; point++) {
       if (point >= Character.MIN_SURROGATE && point <= Character.MAX_SURROGATE) {
         continue;
@@ -34,7 +34,7 @@ class Utf8Test {
   }
 
   @Test
-  void random_bytes_are_taken_if_the_platform_takes_them_and_no_zero_stands_among_them() {
+  void random_bytes_are_accepted_if_the_jdk_accepts_them_and_they_contain_no_zero() {
     Cases.run(
         100_000,
         random -> {
@@ -43,12 +43,12 @@ class Utf8Test {
 
           boolean accepted = Utf8.firstBadByte(bytes, start, bytes.length) < 0;
 
-          assertThat(accepted).isEqualTo(platformTakes(bytes, start));
+          assertThat(accepted).isEqualTo(platformAccepts(bytes, start));
         });
   }
 
   @Test
-  void the_first_bad_byte_is_found_wherever_it_stands() {
+  void the_first_bad_byte_is_found_at_any_position() {
     for (int length = 1; length < 40; length++) {
       for (int bad = 0; bad < length; bad++) {
         byte[] zero = "x".repeat(length).getBytes(UTF_8);
@@ -82,7 +82,7 @@ class Utf8Test {
     return bytes;
   }
 
-  private static boolean platformTakes(byte[] bytes, int start) {
+  private static boolean platformAccepts(byte[] bytes, int start) {
     try {
       UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes, start, bytes.length - start));
     } catch (CharacterCodingException malformed) {

@@ -47,7 +47,7 @@ public final class ApiRouter implements WebServer.Handler {
   private static final int SMALL_BYTES_MAX = 64 << 10;
 
   static final int LARGE_BYTES_MAX = 32 << 20;
-  private static final int HEAP_PART_OF_ANSWERS = 8;
+  private static final int RESPONSE_MEMORY_DIVISOR = 8;
   private static final int QUERY_CHARS_MAX = 8_192;
   private static final String SCHEME = "Bearer ";
   private static final String TOKEN_PROTOCOL = "bearer.";
@@ -59,7 +59,7 @@ public final class ApiRouter implements WebServer.Handler {
   private final Authenticator authenticator;
   private final Refusals refusals;
   private final ByteBudget largeBodies = new ByteBudget(LARGE_BYTES_MAX);
-  private final JsonResponses answers;
+  private final JsonResponses responses;
 
   /// @param callers looks up the caller for a token, and returns null if the token is unknown or
   ///   has expired
@@ -69,7 +69,7 @@ public final class ApiRouter implements WebServer.Handler {
       Function<String, @Nullable Caller> callers,
       Refusals refusals,
       long memoryBytes) {
-    this.answers = new JsonResponses(memoryBytes / HEAP_PART_OF_ANSWERS);
+    this.responses = new JsonResponses(memoryBytes / RESPONSE_MEMORY_DIVISOR);
     this.nodes = nodes;
     this.operations = List.copyOf(operations.all());
     this.foreignEndpoints = operations.foreign();
@@ -87,13 +87,13 @@ public final class ApiRouter implements WebServer.Handler {
 
   @Override
   public void handle(Exchange exchange) throws IOException {
-    protect(exchange);
+    setSecurityHeaders(exchange);
     ForeignEndpoint foreign = foreignEndpoints.get(exchange.getRequestURI().getPath());
     try {
       if (foreign == null) {
-        answer(exchange);
+        respond(exchange);
       } else {
-        answerForeign(exchange, foreign);
+        respondForeign(exchange, foreign);
       }
     } catch (ApiException e) {
       if (e instanceof LimitException limit) {
@@ -112,7 +112,7 @@ public final class ApiRouter implements WebServer.Handler {
     }
   }
 
-  private void answer(Exchange exchange) throws Exception {
+  private void respond(Exchange exchange) throws Exception {
     List<String> segments = segments(exchange.getRequestURI().getRawPath());
     String method = exchange.getRequestMethod();
     Operation operation = null;
@@ -139,24 +139,24 @@ public final class ApiRouter implements WebServer.Handler {
     }
     Operation called = operation;
     authorize(called, caller);
-    if (open && !method.equals("GET") && Locality.isOfAnotherSite(exchange)) {
+    if (open && !method.equals("GET") && Locality.isCrossSite(exchange)) {
       throw ApiException.unauthorized(
           "Other websites cannot sign in here; if you use a proxy, let it pass on the Host header");
     }
     if (called.body() instanceof Operation.Body.File) {
-      answer(exchange, called, path, caller, new byte[0]);
+      respond(exchange, called, path, caller, new byte[0]);
       return;
     }
     int maxBytes = open ? OPEN_BODY_BYTES_MAX : BODY_BYTES_MAX;
     long large = reserveBody(exchange, maxBytes);
     try {
-      answer(exchange, called, path, caller, body(exchange, maxBytes));
+      respond(exchange, called, path, caller, body(exchange, maxBytes));
     } finally {
       largeBodies.giveBack(large);
     }
   }
 
-  private void answer(
+  private void respond(
       Exchange exchange,
       Operation operation,
       Map<String, String> path,
@@ -164,7 +164,7 @@ public final class ApiRouter implements WebServer.Handler {
       byte[] body)
       throws Exception {
     if (caller != null) {
-      exchange.keepPlace();
+      exchange.protectFromEviction();
     }
     Call call =
         new Call(
@@ -173,8 +173,8 @@ public final class ApiRouter implements WebServer.Handler {
             query(exchange, operation),
             caller,
             body,
-            () -> stillMay(operation, exchange));
-    call.knowsQueries(operation.queryNames());
+            () -> isStillAuthorized(operation, exchange));
+    call.rejectUnknownParameters(operation.queryNames());
     if (operation.body() == null && body.length > 0) {
       throw ApiException.badRequest("This request must not have a body");
     }
@@ -182,7 +182,7 @@ public final class ApiRouter implements WebServer.Handler {
       nodes.handle(operation, call);
       return;
     }
-    answers.send(
+    responses.send(
         exchange,
         operation.status(),
         caller == null ? "" : caller.name(),
@@ -192,7 +192,7 @@ public final class ApiRouter implements WebServer.Handler {
         () -> nodes.handle(operation, call));
   }
 
-  private void answerForeign(Exchange exchange, ForeignEndpoint endpoint)
+  private void respondForeign(Exchange exchange, ForeignEndpoint endpoint)
       throws IOException, InterruptedException {
     endpoint.headers().forEach(exchange.getResponseHeaders()::set);
     List<String> methods = endpoint.takesData() ? List.of("POST") : List.of("GET", "HEAD", "POST");
@@ -241,10 +241,10 @@ public final class ApiRouter implements WebServer.Handler {
       InputStream data)
       throws IOException, InterruptedException {
     if (caller != null) {
-      exchange.keepPlace();
+      exchange.protectFromEviction();
     }
     var call = new Call(exchange, Map.of(), Map.of(), caller, new byte[0], () -> true);
-    answers.send(
+    responses.send(
         exchange,
         caller == null ? "" : caller.name(),
         endpoint,
@@ -301,7 +301,7 @@ public final class ApiRouter implements WebServer.Handler {
     if (caller == null || needed == null) {
       return;
     }
-    if (caller.mustChange() && !isOfTheSession(operation.path().text())) {
+    if (caller.mustChange() && !isSessionEndpoint(operation.path().text())) {
       throw ApiException.passwordChangeRequired();
     }
     caller.needs(needed, operation.scope());
@@ -309,13 +309,13 @@ public final class ApiRouter implements WebServer.Handler {
 
   /// Whether the path is an endpoint for the caller's own session. Paths below `/api/v1/sessions`
   /// are not.
-  private static boolean isOfTheSession(String path) {
+  private static boolean isSessionEndpoint(String path) {
     return path.equals("/api/v1/session") || path.startsWith("/api/v1/session/");
   }
 
   /// Whether the caller would still be allowed to make this request. Open streams check this
   /// periodically.
-  private boolean stillMay(Operation operation, Exchange exchange) {
+  private boolean isStillAuthorized(Operation operation, Exchange exchange) {
     if (operation.role() == null) {
       return true;
     }
@@ -337,7 +337,7 @@ public final class ApiRouter implements WebServer.Handler {
   ///
   /// @return the number of bytes to give back to [#largeBodies] after the request
   private long reserveBody(Exchange exchange, int maxBytes) {
-    long bytes = announced(exchange, maxBytes);
+    long bytes = expectedBodyBytes(exchange, maxBytes);
     if (bytes <= SMALL_BYTES_MAX) {
       return 0;
     }
@@ -350,7 +350,7 @@ public final class ApiRouter implements WebServer.Handler {
   /// Returns the expected size of the body.
   ///
   /// @throws LimitException if the body is too large
-  private static long announced(Exchange exchange, int maxBytes) {
+  private static long expectedBodyBytes(Exchange exchange, int maxBytes) {
     String length = exchange.getRequestHeaders().getFirst("Content-Length");
     if (length == null) {
       return exchange.getRequestHeaders().containsKey("Transfer-Encoding") ? maxBytes : 0;
@@ -374,7 +374,7 @@ public final class ApiRouter implements WebServer.Handler {
 
   /// Sets the security headers that every response has. They forbid caching and content type
   /// sniffing.
-  public static void protect(Exchange exchange) {
+  public static void setSecurityHeaders(Exchange exchange) {
     exchange.getResponseHeaders().set("Cache-Control", "no-store");
     exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
   }

@@ -17,21 +17,21 @@ import tools.jackson.databind.JsonNode;
 /// before and after.
 ///
 /// Owner: any thread. The entries are stored in the state. Limits: the newest [#KEPT_MAX] entries,
-/// or fewer if they are large. Values have at most [#SIDE_CHARS_MAX] characters.
+/// or fewer if they are large. Values have at most [#VALUE_CHARS_MAX] characters.
 public final class AuditLog {
   static final int KEPT_MAX = 10_000;
-  static final int SIDE_CHARS_MAX = 8_192;
+  static final int VALUE_CHARS_MAX = 8_192;
   private static final int PATH_CHARS_MAX = 1_024;
   private static final int WAITING_MAX = 1_000; // entries that are waiting for a quorum
 
-  private final DocumentCollection<AuditEntry> shelf;
+  private final DocumentCollection<AuditEntry> entries;
   private final Administration broker;
   private final TimeIds ids;
   private final AtomicLong waiting = new AtomicLong();
 
   public AuditLog(Administration broker) {
     this.broker = broker;
-    this.shelf = new DocumentCollection<>(broker, "audit", AuditEntry.class);
+    this.entries = new DocumentCollection<>(broker, "audit", AuditEntry.class);
     this.ids = new TimeIds("%019d", broker.store());
   }
 
@@ -58,14 +58,19 @@ public final class AuditLog {
     long now = broker.store().logTimeMillis();
     var entry =
         new AuditEntry(
-            broker.store().calendar().now(), who, from, action, side(before), side(after));
+            broker.store().calendar().now(),
+            who,
+            from,
+            action,
+            toLimitedJson(before),
+            toLimitedJson(after));
     if (!broker.store().hasQuorum()) {
       noteLater(ids.next(now), entry);
       return;
     }
-    shelf.put(ids.next(now), entry);
+    entries.put(ids.next(now), entry);
     waiting.set(0);
-    shelf.dropOldest(KEPT_MAX);
+    entries.dropOldest(KEPT_MAX);
   }
 
   /// Submits an entry without waiting until it is stored. Downloads, especially of a backup, must
@@ -76,7 +81,7 @@ public final class AuditLog {
           "Too many audit log entries are waiting for "
               + Objects.requireNonNull(broker.store().cluster()).missing());
     }
-    shelf.putLater(id, entry);
+    entries.putLater(id, entry);
   }
 
   private static String path(Call call) {
@@ -85,20 +90,20 @@ public final class AuditLog {
   }
 
   /// Replaces a value with its size if it is too large.
-  private static @Nullable JsonNode side(@Nullable Object value) {
+  private static @Nullable JsonNode toLimitedJson(@Nullable Object value) {
     if (value == null) {
       return null;
     }
     int length = Json.MAPPER.writeValueAsString(value).length();
     return Json.MAPPER.valueToTree(
-        length <= SIDE_CHARS_MAX ? value : Map.of("leftOutCharacters", length));
+        length <= VALUE_CHARS_MAX ? value : Map.of("leftOutCharacters", length));
   }
 
   public NavigableSet<String> newestFirst() {
-    return shelf.ids().descendingSet();
+    return entries.ids().descendingSet();
   }
 
   public @Nullable AuditEntry get(String id) {
-    return shelf.get(id);
+    return entries.get(id);
   }
 }

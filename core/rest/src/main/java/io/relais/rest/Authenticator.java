@@ -84,7 +84,7 @@ final class Authenticator {
   }
 
   private static void refuseOtherSites(Exchange exchange) {
-    if (Locality.isOfAnotherSite(exchange) || Locality.isReferredByAnotherSite(exchange)) {
+    if (Locality.isCrossSite(exchange) || Locality.isReferredByAnotherSite(exchange)) {
       throw ApiException.unauthorized(
           "Requests from other websites must send the API key as a bearer token");
     }

@@ -36,7 +36,7 @@ public final class Call {
   private final Map<String, String> query;
   private final @Nullable Caller caller;
   private final byte[] body;
-  private final BooleanSupplier holds;
+  private final BooleanSupplier stillAuthorized;
   private List<String> edited = List.of();
 
   /// @param stillAuthorized checks whether the caller would still be allowed to make this request
@@ -84,13 +84,13 @@ public final class Call {
     this.query = query;
     this.caller = caller;
     this.body = body;
-    this.holds = stillAuthorized;
+    this.stillAuthorized = stillAuthorized;
   }
 
   /// Whether the caller's token or key is still valid for this request. Streams check this about
   /// every second.
-  public boolean holds() {
-    return holds.getAsBoolean();
+  public boolean isStillAuthorized() {
+    return stillAuthorized.getAsBoolean();
   }
 
   public byte[] bytes() {
@@ -146,7 +146,7 @@ public final class Call {
     return all == null ? List.of() : List.of(all.split(SEPARATOR, -1));
   }
 
-  void knowsQueries(Set<String> names) {
+  void rejectUnknownParameters(Set<String> names) {
     for (String name : query.keySet()) {
       if (!names.contains(name)) {
         throw ApiException.invalid(
@@ -236,7 +236,7 @@ public final class Call {
 
   /// Returns a predicate that matches strings that contain the value of a parameter, ignoring case.
   /// If the parameter is missing, the predicate matches everything.
-  public Predicate<String> holding(String parameter) {
+  public Predicate<String> substringFilter(String parameter) {
     String text = query(parameter);
     if (text == null || text.isEmpty()) {
       return name -> true;

@@ -31,7 +31,7 @@ public final class CallForwarder {
       byte[] body) {}
 
   private final Administration broker;
-  private final NodeRpc questions;
+  private final NodeRpc rpc;
   private final List<Operation> operations;
   private final NodeRpc.Question<Passed, JsonNode> calls;
   private final CatchUp catchUp;
@@ -39,16 +39,16 @@ public final class CallForwarder {
   public CallForwarder(
       Administration broker, NodeRpc rpc, CatchUp catchUp, List<Operation> operations) {
     this.broker = broker;
-    this.questions = rpc;
+    this.rpc = rpc;
     this.operations = List.copyOf(operations);
-    this.calls = rpc.define("call", Passed.class, JsonNode.class, this::answer);
+    this.calls = rpc.define("call", Passed.class, JsonNode.class, this::handleForwarded);
     this.catchUp = catchUp;
   }
 
   /// @return the response, in the form in which the operation's handler returns it
   @Nullable Object handle(Operation operation, Call call) throws Exception {
     if (broker.store().isShared() && operation.role() != null) {
-      call.exchange().getResponseHeaders().set(ApiClient.NODE_HEADER, questions.self());
+      call.exchange().getResponseHeaders().set(ApiClient.NODE_HEADER, rpc.self());
     }
     if (operation.change() == Operation.Change.SHARED) {
       QuorumCheck.require(broker.store());
@@ -68,8 +68,8 @@ public final class CallForwarder {
     if (nodeScope == null) {
       return operation.handler().handle(call);
     }
-    String chosen = questions.chosen(call);
-    if (chosen != null || questions.others().isEmpty()) {
+    String chosen = rpc.chosen(call);
+    if (chosen != null || rpc.others().isEmpty()) {
       return handleOn(chosen, operation, call);
     }
     return switch (nodeScope) {
@@ -82,7 +82,7 @@ public final class CallForwarder {
       case NodeScope.OnAll all -> {
         boolean reachesOthers = all.reachesOthers().test(call);
         var unused = operation.handler().handle(call);
-        List<String> missing = reachesOthers ? null : askOthers(operation, call).missing();
+        List<String> missing = reachesOthers ? null : forwardToOthers(operation, call).missing();
         if (missing != null) {
           throw ApiException.unavailable(
               "This worked on all nodes except %s; repeat the request when they are reachable again"
@@ -97,14 +97,14 @@ public final class CallForwarder {
   /// @param node the node that handles the request, or null for this node
   private @Nullable Object handleOn(@Nullable String node, Operation operation, Call call)
       throws Exception {
-    if (node == null || node.equals(questions.self())) {
+    if (node == null || node.equals(rpc.self())) {
       return operation.handler().handle(call);
     }
     try {
-      JsonNode response = calls.ask(node, passed(operation, call));
+      JsonNode response = calls.ask(node, toForwarded(operation, call));
       return response.isNull() ? null : response;
     } catch (IOException e) {
-      throw ApiException.silent(node, e);
+      throw ApiException.nodeNotResponding(node, e);
     }
   }
 
@@ -114,27 +114,27 @@ public final class CallForwarder {
       throws Exception {
     A localResponse = Json.MAPPER.convertValue(operation.handler().handle(call), all.type());
     NodeAnswers<A> parts =
-        askOthers(operation, call)
+        forwardToOthers(operation, call)
             .map(json -> NodeRpc.reader().forType(all.type()).readValue(json));
-    return all.merge().apply(parts.with(questions.self(), localResponse), call);
+    return all.merge().apply(parts.with(rpc.self(), localResponse), call);
   }
 
-  private NodeAnswers<JsonNode> askOthers(Operation operation, Call call) {
+  private NodeAnswers<JsonNode> forwardToOthers(Operation operation, Call call) {
     Duration timeout =
         operation.method().equals("GET") ? NodeRpc.SHORT_TIMEOUT : NodeRpc.LONG_TIMEOUT;
-    NodeAnswers<JsonNode> others = calls.askOthers(passed(operation, call), timeout);
+    NodeAnswers<JsonNode> others = calls.askOthers(toForwarded(operation, call), timeout);
     if (!operation.readOnly() && !others.refused().isEmpty()) {
       String node = others.refused().firstKey();
       throw others
           .refused()
           .firstEntry()
           .getValue()
-          .after("This worked on '%s', but not on '%s': ".formatted(questions.self(), node));
+          .withDetailPrefix("This worked on '%s', but not on '%s': ".formatted(rpc.self(), node));
     }
     return others;
   }
 
-  private static Passed passed(Operation operation, Call call) {
+  private static Passed toForwarded(Operation operation, Call call) {
     return new Passed(
         call.origin(), name(operation), call.paths(), call.queries(), call.caller(), call.body());
   }
@@ -154,7 +154,7 @@ public final class CallForwarder {
 
   // ---- handling forwarded requests
 
-  private JsonNode answer(Passed forwarded) throws Exception {
+  private JsonNode handleForwarded(Passed forwarded) throws Exception {
     for (Operation operation : operations) {
       if (operation.place() != null && name(operation).equals(forwarded.operation)) {
         if (operation.role() != null) {
@@ -164,7 +164,7 @@ public final class CallForwarder {
           QuorumCheck.require(broker.store());
         }
         var query = new HashMap<>(forwarded.query);
-        query.put("node", questions.self());
+        query.put("node", rpc.self());
         var call =
             new Call(forwarded.origin, forwarded.path, query, forwarded.caller, forwarded.body);
         Object response = operation.handler().handle(call);
@@ -172,6 +172,6 @@ public final class CallForwarder {
       }
     }
     throw ApiException.notFound(
-        "The node %s does not support %s".formatted(questions.self(), forwarded.operation));
+        "The node %s does not support %s".formatted(rpc.self(), forwarded.operation));
   }
 }

@@ -23,24 +23,24 @@ public final class EventStream implements AutoCloseable {
   /// How long a stream waits for an event before it checks whether it should end.
   public static final long POLL_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private static final long ASK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
-  private static final long SIGN_OF_LIFE_NANOS = TimeUnit.SECONDS.toNanos(15);
+  private static final long ACCESS_RECHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
+  private static final long HEARTBEAT_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   /// Limits the number of open streams. A single account or API key may use at most a quarter of
   /// the slots.
   public static final class Slots {
-    private final int most;
-    private final String what;
-    private final int ofCallerMax;
+    private final int maxStreams;
+    private final String errorSuffix;
+    private final int maxPerCaller;
     private final AtomicInteger taken = new AtomicInteger();
     private final Map<String, Integer> byCaller = new ConcurrentHashMap<>();
 
     /// @param errorSuffix the text that follows the limit in the error message, for example
     ///   `streams are open already`
     public Slots(int maxStreams, String errorSuffix) {
-      this.most = maxStreams;
-      this.what = errorSuffix;
-      this.ofCallerMax = maxStreams / 4;
+      this.maxStreams = maxStreams;
+      this.errorSuffix = errorSuffix;
+      this.maxPerCaller = maxStreams / 4;
     }
 
     /// Takes a slot for a new stream.
@@ -48,14 +48,14 @@ public final class EventStream implements AutoCloseable {
     /// @throws ApiException if there are too many streams
     public Place take(Call call) {
       String caller = call.caller().name();
-      if (byCaller.merge(caller, 1, Integer::sum) > ofCallerMax) {
+      if (byCaller.merge(caller, 1, Integer::sum) > maxPerCaller) {
         giveBack(caller);
-        throw LimitException.tooManyStreams(caller, ofCallerMax);
+        throw LimitException.tooManyStreams(caller, maxPerCaller);
       }
-      if (taken.incrementAndGet() > most) {
+      if (taken.incrementAndGet() > maxStreams) {
         taken.decrementAndGet();
         giveBack(caller);
-        throw ApiException.unavailable(most + " " + what);
+        throw ApiException.unavailable(maxStreams + " " + errorSuffix);
       }
       return () -> {
         taken.decrementAndGet();
@@ -81,10 +81,10 @@ public final class EventStream implements AutoCloseable {
 
   private final Call call;
   private final OutputStream out;
-  private long askedNanos = System.nanoTime();
-  private long toldNanos = askedNanos;
-  private long toldDropped;
-  private @Nullable List<String> toldMissing;
+  private long accessCheckedNanos = System.nanoTime();
+  private long lastWriteNanos = accessCheckedNanos;
+  private long reportedDropped;
+  private @Nullable List<String> reportedMissing;
 
   private EventStream(Call call, OutputStream out) {
     this.call = call;
@@ -107,11 +107,11 @@ public final class EventStream implements AutoCloseable {
 
   /// Whether the caller may still receive events. Call this after each poll for new events. If the
   /// caller has lost access, this method sends an `end` event with the reason.
-  public boolean goesOn() throws IOException {
+  public boolean shouldContinue() throws IOException {
     long now = System.nanoTime();
-    if (now - askedNanos >= ASK_AGAIN_NANOS) {
-      askedNanos = now;
-      if (!call.holds()) {
+    if (now - accessCheckedNanos >= ACCESS_RECHECK_NANOS) {
+      accessCheckedNanos = now;
+      if (!call.isStillAuthorized()) {
         send(
             "end",
             Map.of(
@@ -120,7 +120,7 @@ public final class EventStream implements AutoCloseable {
         return false;
       }
     }
-    if (now - toldNanos >= SIGN_OF_LIFE_NANOS) {
+    if (now - lastWriteNanos >= HEARTBEAT_NANOS) {
       comment("no events");
     }
     return !Thread.currentThread().isInterrupted();
@@ -132,16 +132,16 @@ public final class EventStream implements AutoCloseable {
   public void send(String event, Object data) throws IOException {
     String json = Json.MAPPER.writeValueAsString(data);
     out.write(("event: " + event + "\ndata: " + json + "\n\n").getBytes(UTF_8));
-    toldNanos = System.nanoTime();
+    lastWriteNanos = System.nanoTime();
   }
 
   /// Sends a `dropped` event if more events have been dropped since the last report.
   ///
   /// @param totalDropped the total number of dropped events since the start of the stream
   public void reportDropped(long totalDropped) throws IOException {
-    if (totalDropped > toldDropped) {
-      send("dropped", Map.of("dropped", totalDropped - toldDropped));
-      toldDropped = totalDropped;
+    if (totalDropped > reportedDropped) {
+      send("dropped", Map.of("dropped", totalDropped - reportedDropped));
+      reportedDropped = totalDropped;
     }
   }
 
@@ -149,9 +149,9 @@ public final class EventStream implements AutoCloseable {
   ///
   /// @param nodes the nodes that do not respond, or null if all nodes respond
   public void reportMissingNodes(@Nullable List<String> nodes) throws IOException {
-    if (!Objects.equals(nodes, toldMissing)) {
+    if (!Objects.equals(nodes, reportedMissing)) {
       send("missing", Map.of("missing", nodes == null ? List.of() : nodes));
-      toldMissing = nodes;
+      reportedMissing = nodes;
     }
   }
 
@@ -162,7 +162,7 @@ public final class EventStream implements AutoCloseable {
   private void comment(String text) throws IOException {
     out.write((": " + text + "\n\n").getBytes(UTF_8));
     out.flush();
-    toldNanos = System.nanoTime();
+    lastWriteNanos = System.nanoTime();
   }
 
   @Override

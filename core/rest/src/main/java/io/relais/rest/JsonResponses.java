@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class JsonResponses {
   private static final int SMALL_BYTES_MAX = 16 << 10;
   private static final int PAGES_AT_ONCE = 2;
-  private static final long TURN_SECONDS = 10;
+  private static final long PERMIT_TIMEOUT_SECONDS = 10;
 
   private final FairBudget budget;
-  private final Semaphore turns = new Semaphore(PAGES_AT_ONCE, true);
+  private final Semaphore pagePermits = new Semaphore(PAGES_AT_ONCE, true);
 
   JsonResponses(long bytesMax) {
     budget = new FairBudget(bytesMax);
@@ -43,12 +43,12 @@ final class JsonResponses {
       boolean isPage,
       Callable<@Nullable Object> content)
       throws Exception {
-    var response = new Answer(caller);
+    var response = new ResponseBuffer(caller);
     try {
       if (isPage) {
-        makeInTurn(response, content);
+        serializeWithPermit(response, content);
       } else {
-        make(response, content);
+        serialize(response, content);
       }
       response.send(exchange, status);
     } finally {
@@ -61,11 +61,11 @@ final class JsonResponses {
   void send(
       Exchange exchange, String caller, ForeignEndpoint endpoint, ForeignEndpoint.Request request)
       throws IOException, InterruptedException {
-    var response = new Answer(caller);
+    var response = new ResponseBuffer(caller);
     try {
       endpoint.handle(request, response);
-      if (response.isCut) {
-        throw LimitException.tooManyLargeAnswers();
+      if (response.isOverBudget) {
+        throw LimitException.tooManyLargeResponses();
       }
       response.send(exchange, response.length == 0 ? 204 : 200);
     } finally {
@@ -73,38 +73,40 @@ final class JsonResponses {
     }
   }
 
-  private void makeInTurn(Answer response, Callable<@Nullable Object> content) throws Exception {
-    if (!turns.tryAcquire(TURN_SECONDS, TimeUnit.SECONDS)) {
-      throw LimitException.tooManyLargeAnswers();
+  private void serializeWithPermit(ResponseBuffer response, Callable<@Nullable Object> content)
+      throws Exception {
+    if (!pagePermits.tryAcquire(PERMIT_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      throw LimitException.tooManyLargeResponses();
     }
     try {
-      make(response, content);
+      serialize(response, content);
     } finally {
-      turns.release();
+      pagePermits.release();
     }
   }
 
   /// Serializes the content. This is a separate method so that the source data can be garbage
   /// collected while the response is being sent.
-  private static void make(Answer response, Callable<@Nullable Object> content) throws Exception {
+  private static void serialize(ResponseBuffer response, Callable<@Nullable Object> content)
+      throws Exception {
     Object value = content.call();
     if (value != null) {
       Json.MAPPER.writeValue(response, value);
     }
-    if (response.isCut) {
-      throw LimitException.tooManyLargeAnswers();
+    if (response.isOverBudget) {
+      throw LimitException.tooManyLargeResponses();
     }
   }
 
   /// Buffers the bytes of a response, as long as the budget allows.
-  private final class Answer extends OutputStream {
+  private final class ResponseBuffer extends OutputStream {
     private final String caller;
     private final List<byte[]> pieces = new ArrayList<>();
     private long length;
     private long taken;
-    private boolean isCut;
+    private boolean isOverBudget;
 
-    Answer(String caller) {
+    ResponseBuffer(String caller) {
       this.caller = caller;
     }
 
@@ -115,12 +117,12 @@ final class JsonResponses {
 
     @Override
     public void write(byte[] bytes, int at, int count) {
-      if (isCut) {
+      if (isOverBudget) {
         return; // do not throw here, because the exception would reach the caller wrapped
       }
       if (length + count > SMALL_BYTES_MAX) {
         if (!budget.take(caller, count)) {
-          isCut = true;
+          isOverBudget = true;
           pieces.clear();
           return;
         }

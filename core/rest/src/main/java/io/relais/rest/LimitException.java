@@ -43,7 +43,7 @@ public final class LimitException extends ApiException {
     return new LimitException(503, BLANK, "Unavailable", detail, Map.of(), Reason.MEMORY);
   }
 
-  static LimitException tooManyLargeAnswers() {
+  static LimitException tooManyLargeResponses() {
     return new LimitException(
         503,
         BLANK,

@@ -18,14 +18,14 @@ public final class Locality {
     String host = headers.getFirst("Host");
     return Loopback.isAddress(exchange.getLocalAddress())
         && Loopback.isAddress(exchange.getRemoteAddress())
-        && !Forwarding.isShown(exchange.isHttp11(), headers.keySet(), host)
+        && !Forwarding.looksProxied(exchange.isHttp11(), headers.keySet(), host)
         && isSameOrigin(headers.getFirst("Origin"), String.valueOf(host));
   }
 
   /// Whether a browser sent this request on behalf of another website. Such a website can submit
   /// forms, but cannot read the responses. Programs other than browsers do not send the
   /// `Sec-Fetch-Site` and `Origin` headers.
-  static boolean isOfAnotherSite(Exchange exchange) {
+  static boolean isCrossSite(Exchange exchange) {
     Headers headers = exchange.getRequestHeaders();
     String site = headers.getFirst("Sec-Fetch-Site");
     if (site != null) {
@@ -35,8 +35,8 @@ public final class Locality {
   }
 
   /// Whether a browser sent this request from a page of this server.
-  public static boolean isOfOwnPage(Exchange exchange) {
-    return exchange.getRequestHeaders().containsKey("Origin") && !isOfAnotherSite(exchange);
+  public static boolean isFromOwnPage(Exchange exchange) {
+    return exchange.getRequestHeaders().containsKey("Origin") && !isCrossSite(exchange);
   }
 
   /// Whether the `Referer` header names another website. This check is needed because over plain

@@ -54,10 +54,10 @@ public final class NodeRpc {
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeRpc.class);
 
-  private record Asked(String name, JsonNode content) {}
+  private record RpcRequest(String name, JsonNode content) {}
 
   /// @param problem the error, or null if the request succeeded
-  private record Answered(@Nullable Problem problem, JsonNode content) {}
+  private record RpcResponse(@Nullable Problem problem, JsonNode content) {}
 
   /// Handles a request from another node. Runs on a virtual thread, so it may block.
   public interface Answerer<Q, A> {
@@ -67,11 +67,11 @@ public final class NodeRpc {
   /// A function that can be called on other nodes.
   public final class Question<Q, A> {
     private final String name;
-    private final Class<A> answerType;
+    private final Class<A> responseType;
 
     private Question(String name, Class<A> responseType) {
       this.name = name;
-      this.answerType = responseType;
+      this.responseType = responseType;
     }
 
     /// Sends the request to one node, and waits for the response.
@@ -80,15 +80,15 @@ public final class NodeRpc {
     /// @throws IOException if the node does not respond
     public A ask(String node, Q request) throws IOException {
       byte[] requestBytes =
-          Json.MAPPER.writeValueAsBytes(new Asked(name, Json.MAPPER.valueToTree(request)));
+          Json.MAPPER.writeValueAsBytes(new RpcRequest(name, Json.MAPPER.valueToTree(request)));
       try {
-        Answered response =
-            reader().forType(Answered.class).readValue(store.bus().ask(node, requestBytes));
-        late.remove(node);
+        RpcResponse response =
+            reader().forType(RpcResponse.class).readValue(store.bus().ask(node, requestBytes));
+        unresponsiveNodes.remove(node);
         if (response.problem != null) {
           throw ApiException.of(response.problem);
         }
-        return reader().treeToValue(response.content, answerType);
+        return reader().treeToValue(response.content, responseType);
       } catch (JacksonException e) {
         throw new IOException(node + " is still starting, or runs a different version", e);
       }
@@ -113,7 +113,7 @@ public final class NodeRpc {
       pending.forEach(
           (node, response) -> {
             Duration wait =
-                timeout.equals(SHORT_TIMEOUT) && late.contains(node)
+                timeout.equals(SHORT_TIMEOUT) && unresponsiveNodes.contains(node)
                     ? UNRESPONSIVE_NODE_TIMEOUT
                     : timeout;
             long endNanos = startNanos + wait.toNanos();
@@ -125,7 +125,7 @@ public final class NodeRpc {
               if (e.getCause() instanceof ApiException failure) {
                 refused.put(node, failure);
               } else if (e instanceof TimeoutException) {
-                late.add(node);
+                unresponsiveNodes.add(node);
               }
             } catch (InterruptedException e) {
               Thread.currentThread().interrupt();
@@ -137,8 +137,8 @@ public final class NodeRpc {
   }
 
   private final Store store;
-  private final Set<String> late = ConcurrentHashMap.newKeySet();
-  private final Map<String, Answerer<JsonNode, ?>> answerers = new ConcurrentHashMap<>();
+  private final Set<String> unresponsiveNodes = ConcurrentHashMap.newKeySet();
+  private final Map<String, Answerer<JsonNode, ?>> handlers = new ConcurrentHashMap<>();
 
   public NodeRpc(Store store) {
     this.store = store;
@@ -146,7 +146,7 @@ public final class NodeRpc {
 
   public <Q, A> Question<Q, A> define(
       String name, Class<Q> requestType, Class<A> responseType, Answerer<Q, A> handler) {
-    answerers.put(name, json -> handler.answer(reader().treeToValue(json, requestType)));
+    handlers.put(name, json -> handler.answer(reader().treeToValue(json, requestType)));
     return new Question<>(name, responseType);
   }
 
@@ -157,20 +157,20 @@ public final class NodeRpc {
   }
 
   private byte[] answer(byte[] requestBytes) {
-    Answered response;
+    RpcResponse response;
     try {
-      Asked request = reader().forType(Asked.class).readValue(requestBytes);
-      Answerer<JsonNode, ?> handler = answerers.get(request.name);
+      RpcRequest request = reader().forType(RpcRequest.class).readValue(requestBytes);
+      Answerer<JsonNode, ?> handler = handlers.get(request.name);
       if (handler == null) {
         throw ApiException.notFound(
             "The node '%s' does not support '%s'".formatted(self(), request.name));
       }
-      response = new Answered(null, Json.MAPPER.valueToTree(handler.answer(request.content)));
+      response = new RpcResponse(null, Json.MAPPER.valueToTree(handler.answer(request.content)));
     } catch (ApiException e) {
-      response = new Answered(e.problem(), Json.MAPPER.nullNode());
+      response = new RpcResponse(e.problem(), Json.MAPPER.nullNode());
     } catch (Exception e) {
       LOG.error("Cannot handle a request from another node", e);
-      response = new Answered(ApiException.internal().problem(), Json.MAPPER.nullNode());
+      response = new RpcResponse(ApiException.internal().problem(), Json.MAPPER.nullNode());
     }
     return Json.MAPPER.writeValueAsBytes(response);
   }

@@ -30,7 +30,7 @@ public final class OpenApi {
   private static final String JSON = "application/json";
 
   private final Map<String, Class<?>> schemas = new TreeMap<>();
-  private final ArrayDeque<Class<?>> open = new ArrayDeque<>();
+  private final ArrayDeque<Class<?>> pendingTypes = new ArrayDeque<>();
 
   /// The document as JSON. It is generated on first use, because generating it would take a tenth
   /// of the startup time.
@@ -85,8 +85,8 @@ public final class OpenApi {
     ObjectNode components = root.putObject("components");
     ObjectNode all = components.putObject("schemas");
     schema(Problem.class);
-    while (!open.isEmpty()) {
-      Class<?> next = open.remove();
+    while (!pendingTypes.isEmpty()) {
+      Class<?> next = pendingTypes.remove();
       all.set(name(next), describe(next));
     }
     ObjectNode schemes = components.putObject("securitySchemes");
@@ -241,7 +241,7 @@ public final class OpenApi {
           .forEach(values::add);
     } else if (plain.isRecord()) {
       if (schemas.put(name(plain), plain) == null) {
-        open.add(plain);
+        pendingTypes.add(plain);
       }
       schema.put("$ref", "#/components/schemas/" + name(plain));
       // these two types accept any value, so their schema stays empty

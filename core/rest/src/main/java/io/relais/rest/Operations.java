@@ -37,7 +37,7 @@ public final class Operations {
     private boolean requiresUnscopedKey;
     private boolean acceptsBasic;
     private Result result = new Result.Nothing();
-    private @Nullable NodeScope place;
+    private @Nullable NodeScope nodeScope;
     private Operation.Change change = Operation.Change.SHARED;
     private Operation.@Nullable Edits edits;
     private int status;
@@ -136,13 +136,13 @@ public final class Operations {
 
     /// In a cluster, routes the request to the node to which the client is connected.
     public Draft ofClient() {
-      place = new NodeScope.OfClient(call -> call.path("clientId"));
+      nodeScope = new NodeScope.OfClient(call -> call.path("clientId"));
       return this;
     }
 
     /// In a cluster, routes the request to these nodes, unless the caller chooses a node.
     public Draft of(NodeScope nodes) {
-      place = nodes;
+      nodeScope = nodes;
       return byNode();
     }
 
@@ -214,7 +214,7 @@ public final class Operations {
               List.copyOf(queries),
               body,
               result,
-              place,
+              nodeScope,
               readOnly ? Operation.Change.NONE : change,
               edits,
               status,

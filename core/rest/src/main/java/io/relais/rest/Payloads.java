@@ -20,7 +20,7 @@ public final class Payloads {
 
   public record EncodedPayload(String payload, Encoding encoding) {}
 
-  public static EncodedPayload tell(byte[] payload) {
+  public static EncodedPayload encode(byte[] payload) {
     try {
       String text =
           StandardCharsets.UTF_8

@@ -38,7 +38,7 @@ class DataBodyTest {
   }
 
   @Test
-  void the_decompressed_size_counts_in_the_budget_until_the_request_ends() throws IOException {
+  void the_decompressed_size_counts_against_the_budget_until_the_request_ends() throws IOException {
     byte[] large = gzip("a".repeat(6 * PIECE_BYTES));
 
     assertThatThrownBy(() -> read(large, "gzip")).isInstanceOf(LimitException.class);

@@ -22,7 +22,7 @@ class JsonResponsesTest {
   /// A response size that exceeds what the operating system buffers for a peer that does not read.
   private static final int LARGE = 2_000_000;
 
-  private final JsonResponses answers = new JsonResponses(4L * LARGE + 100_000);
+  private final JsonResponses responses = new JsonResponses(4L * LARGE + 100_000);
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
   private final WebServer server;
 
@@ -34,7 +34,7 @@ class JsonResponsesTest {
 
   @BeforeEach
   void start() {
-    server.start(this::answer, timer);
+    server.start(this::respond, timer);
   }
 
   @AfterEach
@@ -44,10 +44,10 @@ class JsonResponsesTest {
   }
 
   /// Handles `/<caller>/<characters>` by responding with that number of characters.
-  private void answer(Exchange exchange) throws IOException {
+  private void respond(Exchange exchange) throws IOException {
     String[] pathParts = exchange.getRequestURI().getPath().split("/", -1);
     try {
-      answers.send(
+      responses.send(
           exchange, 200, pathParts[1], true, () -> "x".repeat(Integer.parseInt(pathParts[2])));
     } catch (ApiException e) {
       ApiRouter.fail(exchange, e);
@@ -58,7 +58,7 @@ class JsonResponsesTest {
     }
   }
 
-  private Socket ask(String caller, int characters) throws IOException {
+  private Socket sendRequest(String caller, int characters) throws IOException {
     var socket = new Socket();
     socket.setReceiveBufferSize(4_096);
     socket.setSoTimeout(30_000);
@@ -72,30 +72,31 @@ class JsonResponsesTest {
     return socket;
   }
 
-  private String answered(String caller, int characters) throws IOException {
-    try (Socket socket = ask(caller, characters)) {
+  private String fetch(String caller, int characters) throws IOException {
+    try (Socket socket = sendRequest(caller, characters)) {
       return new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
     }
   }
 
   @Test
-  void who_reads_no_large_answers_gets_no_more_of_them_and_others_do() throws Exception {
-    try (Socket first = ask("bob", LARGE);
-        Socket second = ask("bob", LARGE)) {
+  void unread_large_responses_block_further_large_responses_only_for_that_caller()
+      throws Exception {
+    try (Socket first = sendRequest("bob", LARGE);
+        Socket second = sendRequest("bob", LARGE)) {
       for (Socket socket : new Socket[] {first, second}) {
         assertThat(new String(socket.getInputStream().readNBytes(12), ISO_8859_1))
             .isEqualTo("HTTP/1.1 200");
       }
 
-      assertThat(answered("bob", LARGE)).startsWith("HTTP/1.1 503").contains("Retry-after: ");
-      assertThat(answered("bob", 1_000)).startsWith("HTTP/1.1 200").contains("x".repeat(1_000));
-      assertThat(answered("ann", LARGE)).startsWith("HTTP/1.1 200").contains("x".repeat(LARGE));
+      assertThat(fetch("bob", LARGE)).startsWith("HTTP/1.1 503").contains("Retry-after: ");
+      assertThat(fetch("bob", 1_000)).startsWith("HTTP/1.1 200").contains("x".repeat(1_000));
+      assertThat(fetch("ann", LARGE)).startsWith("HTTP/1.1 200").contains("x".repeat(LARGE));
     }
 
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-    String later = answered("bob", LARGE);
+    String later = fetch("bob", LARGE);
     while (later.startsWith("HTTP/1.1 503") && System.nanoTime() < end) {
-      later = answered("bob", LARGE);
+      later = fetch("bob", LARGE);
     }
     assertThat(later).startsWith("HTTP/1.1 200");
   }

@@ -19,7 +19,7 @@ class ListOrderTest {
   private static final ListOrder<String> WORDS = ListOrder.ascending(word -> word);
 
   @Test
-  void page_after_page_brings_each_item_once() {
+  void paging_returns_each_item_exactly_once() {
     long seed = Long.getLong("relais.seed", 1);
     var random = new Random(seed);
     for (int round = 0; round < 500; round++) {

@@ -26,7 +26,7 @@ public final class RuleErrors {
       return new Unread(
           time,
           topic.substring(0, Math.min(BYTES_MAX, topic.length())),
-          beginning(payload),
+          truncate(payload),
           reason,
           detail);
     }
@@ -83,7 +83,7 @@ public final class RuleErrors {
   }
 
   /// Truncates a payload to [#BYTES_MAX] without splitting a UTF-8 character.
-  private static byte[] beginning(byte[] payload) {
+  private static byte[] truncate(byte[] payload) {
     int end = Math.min(BYTES_MAX, payload.length);
     while (end < payload.length && end > BYTES_MAX - 3 && (payload[end] & 0xC0) == 0x80) {
       end--;

@@ -21,7 +21,7 @@ public final class OutageLog {
   /// Reports the current status, and logs it if it has changed.
   ///
   /// @param problem the current problem, or null if the component works
-  public void see(@Nullable String problem) {
+  public void update(@Nullable String problem) {
     if (Objects.equals(problem, logged)) {
       return;
     }

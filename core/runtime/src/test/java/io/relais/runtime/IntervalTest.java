@@ -12,7 +12,7 @@ class IntervalTest {
   private final Interval interval = new Interval(clock, Duration.ofSeconds(10));
 
   @Test
-  void it_allows_the_first_time_and_then_one_in_each_period() {
+  void the_first_start_is_allowed_and_then_one_per_period() {
     List<Integer> allowed = new ArrayList<>();
     for (int second = 0; second < 25; second++) {
       if (interval.tryStart()) {
@@ -24,14 +24,14 @@ class IntervalTest {
   }
 
   @Test
-  void a_long_pause_saves_nothing_up() {
+  void a_long_pause_does_not_accumulate_starts() {
     clock.advance(Duration.ofDays(1));
     assertThat(interval.tryStart()).isTrue();
     assertThat(interval.tryStart()).isFalse();
   }
 
   @Test
-  void the_time_of_day_ends_no_period() {
+  void changing_the_wall_clock_does_not_end_a_period() {
     interval.endAfter(Duration.ofSeconds(3));
     clock.set(clock.instant().plusSeconds(60));
     assertThat(interval.tryStart()).isFalse();

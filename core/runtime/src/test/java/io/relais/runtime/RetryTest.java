@@ -11,7 +11,7 @@ class RetryTest {
       new Retry(clock, new Backoff(Duration.ofSeconds(2), Duration.ofSeconds(60)));
 
   @Test
-  void pauses_double_up_to_the_longest_and_stay_there() {
+  void pauses_double_up_to_the_maximum_and_stay_there() {
     int limit = 2;
     for (int i = 0; i < 2_000; i++) {
       assertThat(secondsAfterFailure()).isBetween(limit / 2, limit);
@@ -21,7 +21,7 @@ class RetryTest {
   }
 
   @Test
-  void a_success_starts_over() {
+  void a_success_resets_the_backoff() {
     for (int i = 0; i < 10; i++) {
       retry.onFailure("down");
     }

@@ -9,7 +9,7 @@ class TokenBucketTest {
   private final ManualClock clock = new ManualClock();
 
   @Test
-  void a_token_bucket_gives_a_second_of_tokens_at_once_and_then_the_rate() {
+  void a_token_bucket_allows_a_burst_of_one_second_and_then_refills_at_its_rate() {
     TokenBucket bucket = TokenBucket.perSecond(clock, 10);
 
     assertThat(taken(bucket, 100)).isEqualTo(10);

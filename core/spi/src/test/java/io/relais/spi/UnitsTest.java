@@ -20,7 +20,7 @@ class UnitsTest {
   }
 
   @Test
-  void what_is_neither_size_nor_duration_is_refused_with_an_example() {
+  void an_invalid_size_or_duration_is_refused_with_an_example() {
     for (String invalid :
         new String[] {
           "", "-1", "1MB", "1.5MiB", "MiB", "99999999999999999999", "9999999999999999GiB"

@@ -8,7 +8,8 @@ import io.relais.storage.table.Writes;
 import org.jspecify.annotations.Nullable;
 
 /// The tables, together with the changes of the current batch. Reads do not see these changes until
-/// [#see] is called. A batch is written in the middle of a command only if [#isOverlong] is true.
+/// [#makeChangesVisible] is called. A batch is written in the middle of a command only if
+/// [#isOverlong] is true.
 ///
 /// Owner: the applier.
 final class Batch {
@@ -50,7 +51,7 @@ final class Batch {
   }
 
   /// Makes the current changes of the batch visible for reads.
-  void see() {
+  void makeChangesVisible() {
     overlay.see();
   }
 

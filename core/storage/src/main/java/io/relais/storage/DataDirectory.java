@@ -74,7 +74,7 @@ public final class DataDirectory implements AutoCloseable {
   public static final String MEMBERSHIP = "membership";
 
   /// The names of the node's own files, as regular expressions.
-  private static final List<String> OURS =
+  private static final List<String> OWN_FILE_PATTERNS =
       List.of(
           LOCK,
           Pattern.quote(LOST_AND_FOUND),
@@ -268,10 +268,10 @@ public final class DataDirectory implements AutoCloseable {
         isOurs =
             files
                 .map(file -> file.getFileName().toString())
-                .allMatch(Pattern.compile(String.join("|", OURS)).asMatchPredicate());
+                .allMatch(Pattern.compile(String.join("|", OWN_FILE_PATTERNS)).asMatchPredicate());
       }
-      boolean wasOpen = PrivateFiles.close(path.resolve("state"));
-      return isOurs && PrivateFiles.close(path) || wasOpen
+      boolean wasOpen = PrivateFiles.makePrivate(path.resolve("state"));
+      return isOurs && PrivateFiles.makePrivate(path) || wasOpen
           ? "All users of this machine could read the data directory %s. Now only its owner can. To let a group read it, run chmod 750 on the directory and on 'state'"
               .formatted(path.toAbsolutePath().normalize())
           : null;

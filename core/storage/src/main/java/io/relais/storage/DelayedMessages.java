@@ -116,7 +116,7 @@ final class DelayedMessages {
   /// depend on where a batch ends.
   private byte @Nullable [] get(long id) {
     if (changed.contains(id)) {
-      batch.see();
+      batch.makeChangesVisible();
     }
     Keys.number(batch.key, Keys.DELAYED, id);
     return batch.get();

@@ -110,7 +110,7 @@ public final class DurableSubscriptions {
   /// @param visitor receives each filter and its count. Shared filters include `$share/` and the
   ///   name of the group
   public void forEachFilter(ObjIntConsumer<String> visitor) {
-    tree.forEach((filter, leaf) -> tell(filter, leaf, visitor));
+    tree.forEach((filter, leaf) -> visitLeaf(filter, leaf, visitor));
   }
 
   /// Returns the number of persistent sessions with this subscription. May be called from any
@@ -127,7 +127,7 @@ public final class DurableSubscriptions {
     return queue == null ? 0 : queue.members.size();
   }
 
-  private static void tell(String filter, Leaf leaf, ObjIntConsumer<String> visitor) {
+  private static void visitLeaf(String filter, Leaf leaf, ObjIntConsumer<String> visitor) {
     if (leaf.sessions() > 0) {
       visitor.accept(filter, leaf.sessions());
     }

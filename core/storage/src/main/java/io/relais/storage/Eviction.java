@@ -14,7 +14,7 @@ final class Eviction {
   private final Sessions sessions;
   private final Queues queues;
   private final Effects effects;
-  private final Runnable relief;
+  private final Runnable afterDrop;
   private long freedBytes;
   private int dropped;
 
@@ -23,7 +23,7 @@ final class Eviction {
     this.sessions = sessions;
     this.queues = queues;
     this.effects = effects;
-    this.relief = afterDrop;
+    this.afterDrop = afterDrop;
   }
 
   Outcome apply(Command.Evict c) {
@@ -60,7 +60,7 @@ final class Eviction {
       effects.dropped(session.clientId, oldest.message(), DropReason.TENANT_FULL);
       freedBytes += oldest.bytes();
       dropped++;
-      relief.run();
+      afterDrop.run();
     }
     session.queue.dropsFrom = Queue.UNKNOWN;
   }

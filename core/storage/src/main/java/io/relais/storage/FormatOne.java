@@ -44,13 +44,13 @@ final class FormatOne {
   }
 
   private void run() {
-    each(Keys.SESSION, this::moveWill);
-    each(Keys.DUE, this::dropRetainedExpiry);
-    each(Keys.RETAINED, this::scheduleRetained);
+    forEachRecord(Keys.SESSION, this::moveWill);
+    forEachRecord(Keys.DUE, this::dropRetainedExpiry);
+    forEachRecord(Keys.RETAINED, this::scheduleRetained);
     write(true);
   }
 
-  private void each(char table, BiConsumer<byte[], byte[]> record) {
+  private void forEachRecord(char table, BiConsumer<byte[], byte[]> record) {
     try (Cursor cursor = tables.cursor(Keys.first(table), Keys.behind(table))) {
       for (; cursor.isValid(); cursor.next()) {
         record.accept(cursor.key(), cursor.value());

@@ -82,7 +82,7 @@ final class MessagePool {
   private int addReference(long id) {
     Count count = count(id);
     count.references++;
-    note(id, count);
+    markChanged(id, count);
     return count.references;
   }
 
@@ -96,7 +96,7 @@ final class MessagePool {
       Count count = count(id);
       count.references--;
       if (count.references > 0) {
-        note(id, count);
+        markChanged(id, count);
         return;
       }
       Keys.number(batch.key, Keys.POOLED, id);
@@ -108,7 +108,7 @@ final class MessagePool {
     usage.removeMessage(messageBytes);
   }
 
-  private void note(long id, Count count) {
+  private void markChanged(long id, Count count) {
     if (!count.changed) {
       count.changed = true;
       changed.add(id);

@@ -25,7 +25,7 @@ final class Messages {
   private final Streams replayStreams;
   private final WillTopics willTopics;
   private final Effects effects;
-  private final Runnable relief;
+  private final Runnable memoryRelief;
   private long publishedBytes;
 
   /// @param memoryRelief runs after each dropped entry, to limit the memory that one command uses
@@ -51,7 +51,7 @@ final class Messages {
     this.replayStreams = replayStreams;
     this.willTopics = willTopics;
     this.effects = effects;
-    this.relief = memoryRelief;
+    this.memoryRelief = memoryRelief;
   }
 
   Outcome append(Command.Append c) {
@@ -92,7 +92,7 @@ final class Messages {
       return new Outcome.Found(false);
     }
     for (Message message : c.messages()) {
-      relief.run();
+      memoryRelief.run();
       publishGiven(message);
     }
     streams.move(c.followed());
@@ -406,7 +406,7 @@ final class Messages {
         sessions.forgetOrigin(session, oldest.sequence());
       }
       effects.dropped(owner, oldest.message(), reason);
-      relief.run();
+      memoryRelief.run();
     }
   }
 }

@@ -63,7 +63,7 @@ public final class MountUsage {
     }
   }
 
-  void see(StoredSession session, boolean exists) {
+  void updateSession(StoredSession session, boolean exists) {
     if (exists && session.persistent && !session.ended) {
       persistent.add(session.clientId);
     } else {

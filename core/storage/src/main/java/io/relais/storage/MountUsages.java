@@ -14,7 +14,7 @@ final class MountUsages {
     MountUsage usage =
         session.clientId.startsWith(Mount.RESERVED) ? Mount.find(byPrefix, session.clientId) : null;
     if (usage != null) {
-      usage.see(session, exists);
+      usage.updateSession(session, exists);
     }
   }
 

@@ -114,7 +114,7 @@ public final class PrivateFiles {
   /// can access is assumed to be set up that way on purpose, and is left unchanged.
   ///
   /// @return whether the permissions were changed
-  static boolean close(Path folder) throws IOException {
+  static boolean makePrivate(Path folder) throws IOException {
     if (!isPosix(folder)) {
       return false;
     }

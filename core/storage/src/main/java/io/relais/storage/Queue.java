@@ -93,7 +93,7 @@ public final class Queue {
   }
 
   /// Sets whether a client is reading the queue.
-  void read(boolean isBeingRead) {
+  void setBeingRead(boolean isBeingRead) {
     isRead = isBeingRead;
     if (!isBeingRead) {
       nearBytes = NO_BYTES;
@@ -104,7 +104,7 @@ public final class Queue {
 
   /// @param pooledId the ID in the [MessagePool], or 0 if the message is stored in the entry
   void added(int entryBytes, long pooledId) {
-    noteNear(next, entryBytes, pooledId);
+    cacheNear(next, entryBytes, pooledId);
     next++;
     count++;
     addBytes(entryBytes);
@@ -201,7 +201,7 @@ public final class Queue {
     all.put(from, after == null ? to : after);
   }
 
-  void noteNear(long sequence, int entryBytes, long pooledId) {
+  void cacheNear(long sequence, int entryBytes, long pooledId) {
     if (!isRead) {
       return;
     }

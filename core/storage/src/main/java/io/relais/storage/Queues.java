@@ -72,7 +72,7 @@ public final class Queues {
     return count;
   }
 
-  private void note(Queue queue) {
+  private void markChanged(Queue queue) {
     if (!queue.changed) {
       queue.changed = true;
       changed.add(queue);
@@ -106,7 +106,7 @@ public final class Queues {
           "An entry goes to the end of the queue, %d, or before its head, %d, not to %d"
               .formatted(queue.next(), queue.head(), entry.sequence()));
     }
-    note(queue);
+    markChanged(queue);
   }
 
   /// Removes an entry.
@@ -156,12 +156,12 @@ public final class Queues {
       batch.delete();
     }
     queue.removed(sequence, messageBytes + QueueEntry.OVERHEAD_BYTES);
-    note(queue);
+    markChanged(queue);
   }
 
   private byte @Nullable [] get(Queue queue, long sequence) {
     if (sequence >= queue.writtenNext || sequence < queue.writtenHead) {
-      batch.see();
+      batch.makeChangesVisible();
     }
     Keys.pair(batch.key, Keys.ENTRY, queue.id, sequence);
     return batch.get();
@@ -228,7 +228,7 @@ public final class Queues {
   }
 
   /// Reads a page of entries. Entries added in the current batch are not visible, unless
-  /// [Batch#see] was called.
+  /// [Batch#makeChangesVisible] was called.
   List<QueueEntry> read(Queue queue, long from, int entriesMax, long bytesMax) {
     List<QueueEntry> page = new ArrayList<>(Math.min(entriesMax, queue.count()));
     long first = queue.firstFrom(from);
@@ -318,7 +318,7 @@ public final class Queues {
     }
     if (queue.dropsFrom == Queue.UNKNOWN) {
       if (queue.head() < queue.writtenHead) {
-        batch.see(); // the oldest entry was added at the front in this batch
+        batch.makeChangesVisible(); // the oldest entry was added at the front in this batch
       }
       queue.dropsFrom = Math.max(from, endOfWindow(queue, window));
     }
@@ -337,7 +337,8 @@ public final class Queues {
     if (stored != null) {
       return decode(queue, sequence, stored);
     }
-    batch.see(); // the entry was removed before the last restart, and the next may be in this batch
+    // the entry was removed before the last restart, and the next may be in this batch
+    batch.makeChangesVisible();
     List<QueueEntry> next = read(queue, sequence, 1, Long.MAX_VALUE);
     return next.isEmpty() ? null : next.getFirst();
   }
@@ -363,7 +364,7 @@ public final class Queues {
       Queue queue, long sequence, Records.EntryHead head, ByteReader afterHead) {
     Message message =
         head.pooledId() == 0 ? Records.readMessage(afterHead) : pool.read(head.pooledId());
-    queue.noteNear(sequence, head.messageBytes() + QueueEntry.OVERHEAD_BYTES, head.pooledId());
+    queue.cacheNear(sequence, head.messageBytes() + QueueEntry.OVERHEAD_BYTES, head.pooledId());
     return new QueueEntry(
         sequence,
         message,
@@ -406,7 +407,7 @@ public final class Queues {
     if (garbage.isEmpty()) {
       return;
     }
-    batch.see(); // entries of this batch are removed too
+    batch.makeChangesVisible(); // entries of this batch are removed too
     long queueId = garbage.first();
     byte[] all = Keys.number(batch.key, Keys.ENTRY, queueId).copy();
     // Continue after the last deleted entry, so that the cursor need not skip everything that was

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 ///
 /// Owner: the thread that opens the state.
 final class Restoration {
-  private static final int TOLD_EACH = 50_000;
+  private static final int REPORT_INTERVAL = 50_000;
 
   private final Tables tables;
   private final Consumer<String> progress;
@@ -30,7 +30,7 @@ final class Restoration {
     try (Cursor cursor = tables.cursor(Keys.first(table), Keys.behind(table))) {
       for (; cursor.isValid(); cursor.next()) {
         record.accept(cursor.key(), cursor.value());
-        if (++count % TOLD_EACH == 0) {
+        if (++count % REPORT_INTERVAL == 0) {
           progress.accept(count + " " + label);
         }
       }

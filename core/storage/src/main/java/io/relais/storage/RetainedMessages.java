@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the applier. Limits: [#CACHE_BYTES_MAX] for the cached details of recent topics. A page
 /// of search results ends after [#STEPS_MAX] topics or [#PAGE_BYTES_MAX].
 public final class RetainedMessages {
-  private static final long KNOWN_BYTES_MAX = 8 << 20;
-  private static final int KNOWN_OVERHEAD_BYTES = 100; // per cache entry, excluding the topic
+  private static final long CACHE_BYTES_MAX = 8 << 20;
+  private static final int CACHE_OVERHEAD_BYTES = 100; // per cache entry, excluding the topic
   private static final int STEPS_MAX = 20_000;
   private static final long PAGE_BYTES_MAX = 8 << 20;
 
@@ -68,9 +68,9 @@ public final class RetainedMessages {
   private final Usage usage;
   private final MessagePool pool;
   private final Schedule schedule;
-  private final Map<String, Held> known =
+  private final Map<String, Held> cache =
       new LinkedHashMap<>(); // recent topics, including all that this batch changed
-  private long knownBytes;
+  private long cacheBytes;
   private int count;
   private long bytes;
 
@@ -97,20 +97,20 @@ public final class RetainedMessages {
   }
 
   /// The approximate size of [#cache].
-  long knownBytes() {
-    return knownBytes;
+  long cacheBytes() {
+    return cacheBytes;
   }
 
   private static final Held NOTHING = new Held(0, 0, 0, -1);
 
   /// @return the details of the topic's retained message, or null if there is none
   @Nullable Held held(String topic, byte[] topicBytes) {
-    Held held = known.get(topic);
+    Held held = cache.get(topic);
     if (held == null) {
       Keys.retained(batch.key, topicBytes);
       byte[] stored = batch.get();
       held = stored == null ? NOTHING : decodeHeld(stored);
-      know(topic, held);
+      putInCache(topic, held);
     }
     return held == NOTHING ? null : held;
   }
@@ -121,14 +121,14 @@ public final class RetainedMessages {
         head.messageBytes(), head.expiresAtMillis(), head.expiryNumber(), head.pooledId());
   }
 
-  private void know(String topic, Held held) {
-    if (known.put(topic, held) == null) {
-      knownBytes += knownBytes(topic);
+  private void putInCache(String topic, Held held) {
+    if (cache.put(topic, held) == null) {
+      cacheBytes += cacheBytes(topic);
     }
   }
 
-  private static long knownBytes(String topic) {
-    return KNOWN_OVERHEAD_BYTES + 2L * topic.length();
+  private static long cacheBytes(String topic) {
+    return CACHE_OVERHEAD_BYTES + 2L * topic.length();
   }
 
   /// Whether there is room for a retained message.
@@ -174,7 +174,7 @@ public final class RetainedMessages {
     Keys.retained(batch.key, message.topicBytes());
     Records.writeRetained(batch.value.clear(), message, storedAtMillis, expiryNumber, pooledId);
     batch.put();
-    know(
+    putInCache(
         message.topic(),
         new Held(message.bytes(), message.expiresAtMillis(), expiryNumber, pooledId));
   }
@@ -207,7 +207,7 @@ public final class RetainedMessages {
   private void remove(String topic, byte[] topicBytes, Held before) {
     Keys.retained(batch.key, topicBytes);
     batch.delete();
-    know(topic, NOTHING);
+    putInCache(topic, NOTHING);
     count--;
     addBytes(topic, -before.bytes);
   }
@@ -235,15 +235,15 @@ public final class RetainedMessages {
   /// Evicts the oldest topics until the cache is within its limit. Call this after the batch has
   /// been written.
   void trim() {
-    Iterator<String> oldest = known.keySet().iterator();
-    while (knownBytes > KNOWN_BYTES_MAX) {
-      knownBytes -= knownBytes(oldest.next());
+    Iterator<String> oldest = cache.keySet().iterator();
+    while (cacheBytes > CACHE_BYTES_MAX) {
+      cacheBytes -= cacheBytes(oldest.next());
       oldest.remove();
     }
   }
 
   /// Finds messages whose topics match a filter, in topic order. Changes in the current batch are
-  /// not visible, unless [Batch#see] was called.
+  /// not visible, unless [Batch#makeChangesVisible] was called.
   ///
   /// @param after the last topic of the previous page, or null for the first page
   Page match(String filter, @Nullable String after, int limit) {

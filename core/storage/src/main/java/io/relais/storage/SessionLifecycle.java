@@ -83,7 +83,7 @@ final class SessionLifecycle {
     session.separateCopies = c.separateCopies();
     wills.put(session, c.will());
     session.deferred = false;
-    session.queue.read(true);
+    session.queue.setBeingRead(true);
     session.queue.dropsFrom = Queue.UNKNOWN; // the window may have changed
     sessions.write(session);
     return new Outcome.Claimed(
@@ -161,7 +161,7 @@ final class SessionLifecycle {
   ///   node started
   private void leave(StoredSession session, Parting parting, long endedMillis) {
     session.owner = null;
-    session.queue.read(false);
+    session.queue.setBeingRead(false);
     session.queue.dropsFrom = Queue.UNKNOWN; // more entries may have been sent since the last drop
     sharedQueues.takeBack(session, false);
     if (parting == Parting.GOODBYE) {

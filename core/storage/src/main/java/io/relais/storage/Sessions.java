@@ -25,7 +25,7 @@ final class Sessions {
   private final Usage usage;
   private final Map<String, StoredSession> byClient = new ConcurrentHashMap<>();
   // keyed by client ID
-  private final NavigableMap<String, StoredSession> ofTenants = new TreeMap<>();
+  private final NavigableMap<String, StoredSession> tenantSessions = new TreeMap<>();
 
   Sessions(Batch batch, Usage usage) {
     this.batch = batch;
@@ -148,7 +148,7 @@ final class Sessions {
   void add(StoredSession session) {
     byClient.put(session.clientId, session);
     if (session.clientId.startsWith(Mount.RESERVED)) {
-      ofTenants.put(session.clientId, session);
+      tenantSessions.put(session.clientId, session);
     }
     usage.addSession(session);
   }
@@ -156,7 +156,7 @@ final class Sessions {
   /// The sessions of a tenant, sorted by client ID.
   List<StoredSession> ofTenant(String mountPoint) {
     String prefix = new Mount(mountPoint).mountedId("");
-    return ofTenants.tailMap(prefix).values().stream()
+    return tenantSessions.tailMap(prefix).values().stream()
         .takeWhile(session -> session.clientId.startsWith(prefix))
         .toList();
   }
@@ -164,7 +164,7 @@ final class Sessions {
   void remove(StoredSession session) {
     byClient.remove(session.clientId);
     if (session.clientId.startsWith(Mount.RESERVED)) {
-      ofTenants.remove(session.clientId);
+      tenantSessions.remove(session.clientId);
     }
     usage.removeSession(session);
     usage.mounts.onSession(session, false);

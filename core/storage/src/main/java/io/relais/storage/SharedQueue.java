@@ -24,7 +24,7 @@ public final class SharedQueue {
   SharedQueue(SubscriptionFilter filter, Queue queue) {
     this.filter = filter;
     this.queue = queue;
-    queue.read(true);
+    queue.setBeingRead(true);
   }
 
   void put(String clientId, StoredSubscription subscription) {

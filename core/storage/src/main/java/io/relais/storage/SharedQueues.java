@@ -26,7 +26,7 @@ final class SharedQueues {
   private final DurableSubscriptions subscriptions;
   private final Effects effects;
   private final Usage usage;
-  private final Runnable relief;
+  private final Runnable memoryRelief;
   private final Map<String, SharedQueue> named = new TreeMap<>(); // keyed by filter
   private final Map<Long, SharedQueue> all = new TreeMap<>(); // keyed by queue ID
 
@@ -47,7 +47,7 @@ final class SharedQueues {
     this.sessions = sessions;
     this.subscriptions = subscriptions;
     this.effects = effects;
-    this.relief = memoryRelief;
+    this.memoryRelief = memoryRelief;
   }
 
   /// Restores the queues. Members join when their subscriptions are restored.
@@ -310,7 +310,7 @@ final class SharedQueues {
         continue; // keep the origin: the entry returns if the session ends
       }
       sessions.forgetOrigin(session, sequence);
-      relief.run();
+      memoryRelief.run();
     }
   }
 
@@ -355,7 +355,7 @@ final class SharedQueues {
     if (group == null || !group.isOrphaned()) {
       return new Outcome.Found(false);
     }
-    batch.see(); // include the entries of this batch
+    batch.makeChangesVisible(); // include the entries of this batch
     boolean all = group.queue.next() <= c.below();
     for (QueueEntry entry : queues.read(group.queue, 0, Integer.MAX_VALUE, LEFT_READ_BYTES)) {
       if (entry.sequence() >= c.below()) {

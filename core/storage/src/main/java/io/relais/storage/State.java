@@ -78,10 +78,11 @@ public final class State implements KeptState, AutoCloseable {
             replayStreams,
             willTopics,
             effects,
-            this::relieve);
+            this::relieveMemory);
     delayed = new DelayedMessages(batch, progress, usage, schedule, sessions, messages);
     sharedQueues =
-        new SharedQueues(batch, progress, usage, queues, sessions, durable, effects, this::relieve);
+        new SharedQueues(
+            batch, progress, usage, queues, sessions, durable, effects, this::relieveMemory);
     subscriptions =
         new Subscriptions(
             batch, usage, sessions, durable, sharedQueues, exclusive, retained, messages);
@@ -170,7 +171,8 @@ public final class State implements KeptState, AutoCloseable {
   ///
   /// @param logTimeMillis ignored if an earlier command had a later time
   public Outcome apply(Command command, long logTimeMillis) {
-    relieve(batch.isLong()); // a single command can change a lot, such as a message to all sessions
+    // a single command can change a lot, such as a message to all sessions
+    relieveMemory(batch.isLong());
     progress.next(logTimeMillis);
     return switch (command) {
       case Command.BeginBatch c -> new Outcome.Begun(!nodes.begin(c));
@@ -242,7 +244,7 @@ public final class State implements KeptState, AutoCloseable {
       case Command.TrimReplayStreams c -> replayStreams.trim(c);
       case Command.AdvanceReplay c -> subscriptions.advanceReplay(c);
       case Command.Together c -> new JointChange(users, documents).apply(c.changes());
-      case Command.Evict c -> new Eviction(sessions, queues, effects, this::relieve).apply(c);
+      case Command.Evict c -> new Eviction(sessions, queues, effects, this::relieveMemory).apply(c);
       case Command.QueueFor c -> messages.queueFor(c);
       case Command.Fire c -> new Outcome.Found(fire(c.due()));
       case Command.Sweep c -> {
@@ -262,11 +264,11 @@ public final class State implements KeptState, AutoCloseable {
 
   /// Bounds the memory use of a command that drops or moves an unlimited number of entries. Such a
   /// command calls this after each entry, when the records are consistent.
-  private void relieve() {
-    relieve(batch.isOverlong());
+  private void relieveMemory() {
+    relieveMemory(batch.isOverlong());
   }
 
-  private void relieve(boolean isLong) {
+  private void relieveMemory(boolean isLong) {
     if (effects.isFull()) {
       write(true); // sync before any client sees the effects
       effects.flush();

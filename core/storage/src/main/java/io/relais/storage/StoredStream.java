@@ -33,7 +33,7 @@ public final class StoredStream {
   private long oldestMillis;
 
   // These maps are replaced and never changed, because other threads see them.
-  private Map<String, List<String>> wanted;
+  private Map<String, List<String>> followersByNode;
   private Map<String, Position> followers;
 
   private ByteWriter open = new ByteWriter(256); // the newest block
@@ -51,13 +51,14 @@ public final class StoredStream {
     next = from.next();
     bytes = from.bytes();
     oldestMillis = from.oldestMillis();
-    wanted = from.wanted();
+    followersByNode = from.wanted();
     followers = from.followers();
     committed = next;
   }
 
   StreamState state() {
-    return new StreamState(id, name, filter, first, next, bytes, oldestMillis, wanted, followers);
+    return new StreamState(
+        id, name, filter, first, next, bytes, oldestMillis, followersByNode, followers);
   }
 
   /// Returns the stream's topic filters. The stream of a data rule can have several, stored one per
@@ -66,13 +67,13 @@ public final class StoredStream {
     return forReplay ? List.of(filter) : filter.lines().toList();
   }
 
-  /// Whether [#want] would change nothing.
-  boolean isWanted(String node, List<String> names) {
-    return wanted.getOrDefault(node, List.of()).equals(names);
+  /// Whether [#setFollowers] would change nothing.
+  boolean hasFollowers(String node, List<String> names) {
+    return followersByNode.getOrDefault(node, List.of()).equals(names);
   }
 
   boolean hasEnded() {
-    return wanted.isEmpty();
+    return followersByNode.isEmpty();
   }
 
   boolean isGone() {
@@ -84,18 +85,18 @@ public final class StoredStream {
   /// so that a renamed sink keeps its backlog.
   ///
   /// @param names the names of the followers, or an empty list if the node does not need the stream
-  void want(String node, List<String> names) {
-    List<String> before = wanted.get(node);
+  void setFollowers(String node, List<String> names) {
+    List<String> before = followersByNode.get(node);
     long start = before != null && names.containsAll(before) ? next : state().passed();
-    wanted = new TreeMap<>(wanted);
+    followersByNode = new TreeMap<>(followersByNode);
     if (names.isEmpty()) {
-      wanted.remove(node);
+      followersByNode.remove(node);
     } else {
-      wanted.put(node, List.copyOf(names));
+      followersByNode.put(node, List.copyOf(names));
     }
     Map<String, Position> all = new TreeMap<>();
     var fresh = new Position(start, start, 0, 0, 0, 0);
-    wanted.values().stream()
+    followersByNode.values().stream()
         .flatMap(List::stream)
         .forEach(follower -> all.put(follower, followers.getOrDefault(follower, fresh)));
     followers = all;

@@ -129,11 +129,11 @@ public final class Streams {
       }
       Command.WantedStream request = left.remove(stream.name);
       List<String> followers = request == null ? List.of() : request.followers();
-      if (stream.isWanted(node, followers)
+      if (stream.hasFollowers(node, followers)
           && (request == null || request.filter().equals(stream.filter))) {
         continue;
       }
-      stream.want(node, followers);
+      stream.setFollowers(node, followers);
       changed.add(stream);
       List<String> before = stream.filters();
       if (request != null && !stream.hasEnded()) {
@@ -168,7 +168,7 @@ public final class Streams {
             batch,
             new StreamState(
                 request.id(), request.name(), request.filter(), 0, 0, 0, 0, Map.of(), Map.of()));
-    stream.want(node, request.followers());
+    stream.setFollowers(node, request.followers());
     byId.put(stream.id, stream);
     resubscribe(stream, List.of());
     changed.add(stream);

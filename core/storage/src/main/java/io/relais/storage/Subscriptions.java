@@ -158,7 +158,7 @@ final class Subscriptions {
     if (session == null) {
       return Sessions.moved(c.clientId());
     }
-    batch.see(); // include the messages of this batch
+    batch.makeChangesVisible(); // include the messages of this batch
     StoredSubscription subscription = c.subscription();
     SubscriptionFilter filter = subscription.filter();
     RetainedMessages.Page page = retained.match(filter.filter(), c.after(), Command.RETAINED_PAGE);

@@ -29,7 +29,7 @@ public final class Users {
   private static final int OVERHEAD_BYTES = 200;
   private static final int GROUP_BYTES = 40;
 
-  private final ConcurrentSkipListMap<String, Kept> kept = new ConcurrentSkipListMap<>();
+  private final ConcurrentSkipListMap<String, Kept> byName = new ConcurrentSkipListMap<>();
   private final Batch batch;
   private final Usage usage;
   private final Effects effects;
@@ -50,33 +50,33 @@ public final class Users {
 
   /// @return null if the user does not exist
   public @Nullable String passwordHash(String username) {
-    Kept user = kept.get(username);
+    Kept user = byName.get(username);
     return user == null ? null : user.passwordHash();
   }
 
   /// @return the groups in their original order; empty if the user does not exist
   public List<String> groups(String username) {
-    Kept user = kept.get(username);
+    Kept user = byName.get(username);
     return user == null ? List.of() : user.groups();
   }
 
   /// A live view of all names, sorted.
   public NavigableSet<String> names() {
-    return Collections.unmodifiableNavigableSet(kept.navigableKeySet());
+    return Collections.unmodifiableNavigableSet(byName.navigableKeySet());
   }
 
   public boolean isEmpty() {
-    return kept.isEmpty();
+    return byName.isEmpty();
   }
 
   Outcome put(Command.PutUser c) {
-    return c.isNew() && kept.containsKey(c.username())
+    return c.isNew() && byName.containsKey(c.username())
         ? new Outcome.Found(true)
         : put(c.username(), new Kept(c.passwordHash(), c.groups()));
   }
 
   Outcome change(Command.ChangeUser c) {
-    Kept before = kept.get(c.username());
+    Kept before = byName.get(c.username());
     if (before == null || c.ofHash() != null && !c.ofHash().equals(before.passwordHash())) {
       return new Outcome.Found(false);
     }
@@ -88,7 +88,7 @@ public final class Users {
   }
 
   private Outcome put(String username, Kept user) {
-    Kept before = kept.get(username);
+    Kept before = byName.get(username);
     if (!hasRoomFor(growth(username, user))) {
       return Usage.noMemoryFor("users");
     }
@@ -103,7 +103,7 @@ public final class Users {
   }
 
   long growth(String username, Kept user) {
-    Kept before = kept.get(username);
+    Kept before = byName.get(username);
     return Math.max(0, user.bytes(username) - (before == null ? 0 : before.bytes(username)));
   }
 
@@ -112,12 +112,12 @@ public final class Users {
   }
 
   private void keep(String username, Kept user) {
-    Kept before = kept.put(username, user);
+    Kept before = byName.put(username, user);
     bytes += user.bytes(username) - (before == null ? 0 : before.bytes(username));
   }
 
   Outcome drop(Command.DropUser c) {
-    Kept before = kept.remove(c.username());
+    Kept before = byName.remove(c.username());
     if (before == null) {
       return new Outcome.Found(false);
     }

@@ -97,7 +97,7 @@ class CommandCodecTest {
   }
 
   @Test
-  void each_kind_comes_back_as_it_was() throws MalformedPacket {
+  void each_kind_of_command_survives_a_round_trip() throws MalformedPacket {
     for (Command command : examples()) {
       var bytes = new ByteWriter(64);
       CommandCodec.write(bytes, command);
@@ -122,7 +122,7 @@ class CommandCodecTest {
   }
 
   @Test
-  void bytes_that_end_early_or_mean_nothing_are_refused() throws MalformedPacket {
+  void truncated_or_unknown_commands_are_refused() throws MalformedPacket {
     for (Command command : examples()) {
       var bytes = new ByteWriter(64);
       CommandCodec.write(bytes, command);
@@ -188,7 +188,7 @@ class CommandCodecTest {
   }
 
   @Test
-  void each_command_knows_the_format_that_brought_it() throws Exception {
+  void each_command_reports_the_format_that_introduced_it() throws Exception {
     Set<Byte> known = new HashSet<>();
     for (int format = 1; format <= ClusterFormats.OWN.newest(); format++) {
       List<String> lines = Files.readAllLines(recorded(format));

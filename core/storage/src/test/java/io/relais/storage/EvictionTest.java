@@ -66,7 +66,8 @@ class EvictionTest {
   }
 
   @Test
-  void sent_retained_and_queued_messages_stay_also_after_a_restart() throws MalformedPacket {
+  void eviction_keeps_sent_retained_and_named_queue_messages_even_after_a_restart()
+      throws MalformedPacket {
     state.apply(new Command.OpenQueue(SubscriptionFilter.parse("$queue/q/t/#"), 1), 1);
     long epoch = connect("$tenant/t/a", "t/#");
     publish("t/x", 3);

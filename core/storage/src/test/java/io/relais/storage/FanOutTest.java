@@ -72,8 +72,8 @@ class FanOutTest {
   private long readBytes;
   private int largestWrite;
   private int dropped;
-  private long held;
-  private long mostHeld;
+  private long heldBytes;
+  private long peakHeldBytes;
   private boolean crashes; // if set, the next write completes and then throws
 
   /// Holds offered entries until a flush, as the broker does.
@@ -87,14 +87,14 @@ class FanOutTest {
                   case "dropped" -> {
                     dropped++;
                     // make the effects full, so that the command is split here
-                    held += crashes ? 5 * MEBIBYTE : 0;
+                    heldBytes += crashes ? 5 * MEBIBYTE : 0;
                   }
-                  case "offered" -> held += ((QueueEntry) arguments[1]).bytes();
-                  case "flush" -> held = 0;
+                  case "offered" -> heldBytes += ((QueueEntry) arguments[1]).bytes();
+                  case "flush" -> heldBytes = 0;
                   default -> {}
                 }
-                mostHeld = Math.max(mostHeld, held);
-                return method.getName().equals("isFull") ? held > 4 * MEBIBYTE : null;
+                peakHeldBytes = Math.max(peakHeldBytes, heldBytes);
+                return method.getName().equals("isFull") ? heldBytes > 4 * MEBIBYTE : null;
               });
 
   private final Tables tables = new Measured();
@@ -139,7 +139,7 @@ class FanOutTest {
   }
 
   @Test
-  void full_queues_share_the_large_message_that_they_drop() {
+  void full_queues_that_drop_the_same_large_message_read_it_only_once() {
     limit(10, Long.MAX_VALUE);
     subscribeAndLeave(1_250);
     for (int i = 0; i < 10; i++) {
@@ -155,7 +155,7 @@ class FanOutTest {
 
   @Test
   @Tag("modules")
-  void a_message_that_pushes_out_a_million_entries_is_written_in_parts() {
+  void a_message_that_evicts_a_million_entries_is_written_in_parts() {
     limit(100_000, 200_000);
     subscribeAndLeave(1_000);
     for (int i = 0; i < 1_100; i++) {
@@ -190,12 +190,12 @@ class FanOutTest {
 
     assertThat(group.queue.count()).isEqualTo(40);
     assertThat(largestWrite).isLessThan(6 * MEBIBYTE);
-    assertThat(mostHeld).isLessThan(6 * MEBIBYTE);
+    assertThat(peakHeldBytes).isLessThan(6 * MEBIBYTE);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"delayed message", "will", "delayed will"})
-  void a_crash_within_a_split_command_does_not_lose(String kind) {
+  void a_crash_within_a_split_command_loses_no_delayed_message_or_will(String kind) {
     limit(3, Long.MAX_VALUE);
     subscribeAndLeave(2);
     for (int i = 0; i < 3; i++) {
@@ -214,17 +214,17 @@ class FanOutTest {
     long later = NOW + 1_800_000;
 
     crashes = true;
-    assertThatIllegalStateException().isThrownBy(() -> fireWhatIsDue(later));
+    assertThatIllegalStateException().isThrownBy(() -> fireDue(later));
     crashes = false;
     state = State.open(tables, effects, _ -> {});
-    fireWhatIsDue(later);
+    fireDue(later);
     state.commit(later);
 
     assertThat(state.sizes().queuedMessages()).isEqualTo(6);
     assertThat(state.sizes().bytes()).isEqualTo(2 * smallBytes + late.bytes());
   }
 
-  private void fireWhatIsDue(long millis) {
+  private void fireDue(long millis) {
     state.due(millis, 10).forEach(due -> state.apply(new Command.Fire(due), millis));
   }
 }

@@ -23,7 +23,8 @@ class FolderChangesTest {
   }
 
   @Test
-  void with_whole_seconds_the_same_time_can_hide_a_change_for_two_seconds() throws IOException {
+  void whole_second_timestamps_can_hide_a_change_so_syncs_continue_for_two_seconds()
+      throws IOException {
     Files.setLastModifiedTime(folder, FileTime.fromMillis(10_000));
 
     assertThat(syncsAfter(0)).isTrue();
@@ -34,7 +35,7 @@ class FolderChangesTest {
   }
 
   @Test
-  void with_finer_times_the_syncs_soon_end_until_the_next_change() throws IOException {
+  void with_finer_timestamps_syncs_soon_stop_until_the_next_change() throws IOException {
     Files.setLastModifiedTime(folder, FileTime.fromMillis(10_004));
     assertThat(syncsAfter(0)).isTrue();
     assertThat(syncsAfter(100)).isTrue();

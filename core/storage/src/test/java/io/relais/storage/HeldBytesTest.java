@@ -23,7 +23,7 @@ class HeldBytesTest {
   private State state = State.open(tables, effects, restored -> {});
 
   @Test
-  void wills_count_as_bytes_that_are_kept_and_one_without_room_is_refused() {
+  void wills_count_as_stored_bytes_and_a_will_that_does_not_fit_is_refused() {
     Command.StoredWill will = will(10_000);
     int willBytes = will.message().bytes();
     limit(2L * willBytes, 100, 1 << 20);
@@ -59,7 +59,7 @@ class HeldBytesTest {
   }
 
   @Test
-  void a_will_goes_out_after_a_restart_and_leaves_nothing() {
+  void a_will_is_published_after_a_restart_and_leaves_no_data_behind() {
     long epoch = epoch(claim("a", true, will(100)));
     state = State.open(tables, effects, restored -> {});
     apply(new Command.LeaveSession("a", epoch, Command.Parting.LOST, -1, 0));
@@ -70,7 +70,7 @@ class HeldBytesTest {
   }
 
   @Test
-  void no_more_persistent_sessions_begin_than_may_be_kept_and_those_that_are_there_come_back() {
+  void the_session_limit_refuses_new_persistent_sessions_but_existing_ones_can_resume() {
     limit(1 << 20, 2, 1 << 20);
     claim("a", true, null);
     claim("b", true, null);
@@ -89,7 +89,8 @@ class HeldBytesTest {
   }
 
   @Test
-  void long_client_ids_and_filters_fill_the_memory_for_all_sessions() throws MalformedPacket {
+  void long_client_ids_and_filters_count_against_the_heap_limit_for_all_sessions()
+      throws MalformedPacket {
     limit(1 << 30, 1_000, 1 << 20);
     int sessions = 0;
     while (claim(sessions + "x".repeat(50_000), true, null) instanceof Outcome.Claimed) {
@@ -116,7 +117,7 @@ class HeldBytesTest {
   }
 
   @Test
-  void documents_fill_their_own_collection_only_and_users_have_a_bound_in_sum() {
+  void documents_are_limited_per_collection_and_users_are_limited_in_total() {
     limit(1 << 30, 10, 1 << 20);
     String text = "x".repeat(10_000);
     int documents = 0;
@@ -147,7 +148,7 @@ class HeldBytesTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 100})
-  void who_loses_messages_in_a_full_store_does_not_depend_on_who_subscribed_before(int others)
+  void which_queue_loses_messages_in_a_full_store_does_not_depend_on_past_subscribers(int others)
       throws MalformedPacket {
     for (int i = 0; i < others; i++) {
       subscribe("other" + i, epoch(claim("other" + i, true, null)), "t");

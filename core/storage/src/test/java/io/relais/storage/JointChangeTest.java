@@ -15,7 +15,7 @@ class JointChangeTest {
   }
 
   @Test
-  void one_change_that_cannot_be_made_stops_all() {
+  void if_one_change_fails_none_is_applied() {
     state.apply(new Command.SetLimits(RandomHistory.SMALL), 1);
     state.apply(new Command.PutDocument("c", "a", true, "1"), 1);
 

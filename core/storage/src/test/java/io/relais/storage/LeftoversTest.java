@@ -41,7 +41,7 @@ class LeftoversTest {
   }
 
   @Test
-  void a_match_finds_what_its_filter_does() {
+  void a_retained_lookup_finds_exactly_the_topics_that_match_its_filter() {
     var random = new Random(3);
     String[] levels = {"", "a", "b", "ab", "$s", "a\u0001"};
     var topics = new TreeSet<String>();
@@ -74,7 +74,7 @@ class LeftoversTest {
   }
 
   @Test
-  void a_match_does_not_look_at_topics_beyond_the_fixed_levels_of_its_filter() {
+  void a_retained_lookup_scans_only_topics_under_the_fixed_levels_of_its_filter() {
     byte[] removed = Keys.retained(new ByteWriter(64), "b/gone".getBytes(UTF_8)).copy();
 
     for (String filter : List.of("a", "a/b", "a/+", "a/#", "a/+/c", "b/a/#", "c/#")) {
@@ -105,7 +105,7 @@ class LeftoversTest {
   }
 
   @Test
-  void long_topics_are_remembered_up_to_a_bound_in_bytes() {
+  void the_cache_of_retained_topics_is_limited_in_bytes() {
     var batch = new Batch(tables);
     var progress = new Progress();
     var usage = new Usage(batch);
@@ -115,12 +115,12 @@ class LeftoversTest {
       String topic = i + "x".repeat(60_000);
       retained.held(topic, topic.getBytes(UTF_8));
     }
-    long before = retained.knownBytes();
+    long before = retained.cacheBytes();
 
     retained.trim();
 
     assertThat(before).isGreaterThan(30_000_000);
-    assertThat(retained.knownBytes()).isBetween(1L, 8L << 20);
+    assertThat(retained.cacheBytes()).isBetween(1L, 8L << 20);
   }
 
   @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class MountUsageTest {
   @Test
-  void what_is_counted_command_by_command_equals_a_new_count() throws MalformedPacket {
+  void incrementally_counted_usage_equals_a_full_recount() throws MalformedPacket {
     long peakBytes = 0;
     for (int seed = 0; seed < 20; seed++) {
       var random = new Random(seed);
@@ -36,7 +36,8 @@ class MountUsageTest {
   }
 
   @Test
-  void a_session_counts_with_its_node_and_its_queue_until_it_ends() throws MalformedPacket {
+  void usage_includes_the_connection_and_the_queue_of_a_session_until_it_ends()
+      throws MalformedPacket {
     State state = State.open(new HeapTables(), new RecordedEffects(), _ -> {});
     var usage = new MountUsage();
     state.countFor(Map.of("t/", usage));

@@ -86,7 +86,7 @@ final class RandomHistory {
   }
 
   /// Returns the command as another node would receive it, after encoding and decoding.
-  static Command sent(Command command) {
+  static Command roundTrip(Command command) {
     if (command instanceof Command.Fire || command instanceof Command.Sweep) {
       return command; // each node generates these commands itself
     }
@@ -97,7 +97,7 @@ final class RandomHistory {
 
   private static Command command(Random random, State state, long now) throws MalformedPacket {
     String client = CLIENTS[random.nextInt(CLIENTS.length)];
-    long epoch = epochs(state, client);
+    long epoch = currentEpoch(state, client);
     return switch (random.nextInt(18)) {
       case 0 -> claim(random, client);
       case 1 ->
@@ -231,7 +231,7 @@ final class RandomHistory {
   }
 
   /// Returns the epoch of the client's session, or -1 if the client has no session.
-  private static long epochs(State state, String client) {
+  private static long currentEpoch(State state, String client) {
     StoredSession session = state.session(client);
     return session == null ? -1 : session.epoch;
   }

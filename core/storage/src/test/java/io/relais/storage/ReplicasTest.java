@@ -40,17 +40,17 @@ class ReplicasTest {
         state.apply(new Command.Sweep(), entry.now);
       }
       state.due(entry.now, 20).forEach(due -> state.apply(new Command.Fire(due), entry.now));
-      entry.commands.forEach(command -> state.apply(RandomHistory.sent(command), entry.now));
+      entry.commands.forEach(command -> state.apply(RandomHistory.roundTrip(command), entry.now));
       state.commitLater(entry.now);
       applied++;
     }
 
-    void makeCheckpoint() {
+    void createCheckpoint() {
       checkpoint = copy(tables);
       checkpointAt = applied;
     }
 
-    void beginAgain(List<Entry> log) {
+    void restartFromCheckpoint(List<Entry> log) {
       tables = copy(checkpoint);
       state = State.open(tables, new RecordedEffects(), restored -> {});
       applied = checkpointAt;
@@ -59,7 +59,7 @@ class ReplicasTest {
   }
 
   @Test
-  void replicas_have_the_same_records_whenever_they_begin_again() throws MalformedPacket {
+  void replicas_have_the_same_records_no_matter_when_they_restart() throws MalformedPacket {
     for (int seed = 0; seed < 100; seed++) {
       var random = new Random(seed);
       List<Replica> replicas = new ArrayList<>();
@@ -81,8 +81,8 @@ class ReplicasTest {
         replicas.forEach(replica -> replica.apply(entry));
         Replica chosen = replicas.get(random.nextInt(REPLICAS));
         switch (random.nextInt(4)) {
-          case 0 -> chosen.makeCheckpoint();
-          case 1 -> chosen.beginAgain(log);
+          case 0 -> chosen.createCheckpoint();
+          case 1 -> chosen.restartFromCheckpoint(log);
           default -> {}
         }
 

@@ -113,7 +113,7 @@ class StoreCheckTest {
   }
 
   @Test
-  void a_store_that_was_written_by_commands_is_sound_and_counted() {
+  void a_store_written_by_commands_has_no_damage_and_its_contents_are_counted() {
     StoreCheck.Report report = StoreCheck.check(tables);
 
     assertThat(report.damages()).isEmpty();
@@ -129,7 +129,7 @@ class StoreCheckTest {
   /// record shows that their records should exist.
   @ParameterizedTest
   @ValueSource(chars = {'m', 's', 'b', 'e', 'h', 'q', 'g', 'p', 'c', 'r', 'y', 'd'})
-  void each_record_that_is_missing_is_found_where_another_tells_of_it(char table) {
+  void a_missing_record_is_detected_if_another_record_refers_to_it(char table) {
     List<byte[]> keys = keys(table);
 
     assertThat(keys).isNotEmpty();
@@ -153,7 +153,7 @@ class StoreCheckTest {
   @ParameterizedTest
   @ValueSource(
       chars = {'m', 'l', 'n', 'u', 'a', 's', 'b', 'e', 'h', 'q', 'g', 'o', 'p', 'c', 'r', 'y', 'd'})
-  void each_record_that_is_cut_off_is_found_with_its_name(char table) {
+  void every_truncated_record_is_detected(char table) {
     for (byte[] key : keys(table)) {
       byte[] value = value(key);
       put(key, java.util.Arrays.copyOf(value, value.length - 1));
@@ -165,7 +165,7 @@ class StoreCheckTest {
 
   @ParameterizedTest
   @ValueSource(chars = {'x', 'i', 'o', 'b', 'q', 'h'})
-  void a_record_that_belongs_to_nothing_is_found(char table) {
+  void an_orphaned_record_is_detected(char table) {
     byte[] key = keys(table).getFirst().clone();
     byte[] value = value(key);
     key[table == 'b' ? 2 : 8] ^= 0x40;
@@ -175,7 +175,7 @@ class StoreCheckTest {
   }
 
   @Test
-  void what_no_table_has_is_found() {
+  void a_record_of_an_unknown_table_is_detected() {
     put(new byte[] {'z', 1}, new byte[] {1});
     put(new byte[] {'A'}, new byte[] {1});
 
@@ -185,7 +185,7 @@ class StoreCheckTest {
   }
 
   @Test
-  void a_retained_message_that_was_replaced_leaves_its_due_record_and_that_is_no_damage() {
+  void replacing_a_retained_message_that_has_an_expiry_causes_no_damage() {
     State state = State.open(tables, new RecordedEffects(), restored -> {});
     state.apply(new Command.Append(message("r", 1, true, 0), null, 0, 0, List.of()), NOW);
     state.commit(NOW);
@@ -194,7 +194,7 @@ class StoreCheckTest {
   }
 
   @Test
-  void a_hundred_damages_are_told_and_all_counted() {
+  void only_the_first_hundred_damages_are_listed_but_all_are_counted() {
     for (int i = 0; i < 250; i++) {
       put(Keys.pair(new ByteWriter(32), Keys.RELEASED, 77, i).copy(), new byte[0]);
     }

@@ -22,14 +22,14 @@ class StreamsTest {
   }
 
   @AfterEach
-  void records_fit_together() {
+  void assertRecordsAreConsistent() {
     assertThat(StoreCheck.check(tables).damages()).isEmpty();
   }
 
   private void batch(Command... commands) {
     state.beginBatch(now + 5);
     for (Command command : commands) {
-      state.apply(RandomHistory.sent(command), now);
+      state.apply(RandomHistory.roundTrip(command), now);
     }
     state.commit(now);
   }
@@ -123,7 +123,7 @@ class StreamsTest {
   }
 
   @Test
-  void a_write_within_a_batch_is_whole_and_does_not_end_the_block() {
+  void a_write_in_the_middle_of_a_batch_is_consistent_and_does_not_end_the_block() {
     batch(want("n1", wanted("a", "db")));
 
     for (int i = 0; i < 20; i++) {
@@ -134,7 +134,7 @@ class StreamsTest {
           now);
     }
     assertThat(open().streams().all().getFirst().next()).isBetween(1L, 19L);
-    records_fit_together();
+    assertRecordsAreConsistent();
     state.commit(now);
 
     assertThat(state.readStream(stream("a").id(), 0, 1 << 20)).hasSize(1);
@@ -148,7 +148,9 @@ class StreamsTest {
     for (int round = 0; round < 2_000; round++) {
       now += random.nextInt(1_000);
       Command[] commands =
-          Stream.generate(() -> any(random)).limit(1 + random.nextInt(8)).toArray(Command[]::new);
+          Stream.generate(() -> randomCommand(random))
+              .limit(1 + random.nextInt(8))
+              .toArray(Command[]::new);
       Arrays.stream(commands).forEach(command -> steady.apply(command, now));
       steady.commit(now);
 
@@ -158,11 +160,11 @@ class StreamsTest {
       assertThat(state.streams().all())
           .as("round %d", round)
           .containsExactlyInAnyOrderElementsOf(steady.streams().all());
-      records_fit_together();
+      assertRecordsAreConsistent();
     }
   }
 
-  private Command any(Random random) {
+  private Command randomCommand(Random random) {
     String name = random.nextBoolean() ? "a" : "b";
     String follower = "f" + random.nextInt(2);
     StreamState stream = state.streams().get(name);

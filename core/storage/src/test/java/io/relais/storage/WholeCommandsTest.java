@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class WholeCommandsTest {
 
   @Test
-  void what_was_written_is_whole_commands_at_any_moment() throws MalformedPacket {
+  void the_tables_contain_only_complete_commands_after_every_write() throws MalformedPacket {
     for (int seed = 0; seed < 100; seed++) {
       var random = new Random(seed);
       List<Map<String, String>> written = new ArrayList<>(); // all records, after each write
@@ -90,7 +90,7 @@ class WholeCommandsTest {
   }
 
   @Test
-  void a_batch_that_grows_long_is_written_between_two_commands() {
+  void a_large_batch_is_split_between_two_commands() {
     List<Map<String, String>> written = new ArrayList<>();
     var tables = new WatchedTables(new HeapTables());
     tables.afterWrite = () -> written.add(records(tables));

@@ -58,7 +58,7 @@ class WillTopicsTest {
 
   @ParameterizedTest
   @CsvSource({"online, 1", "'', 1", "online, 5000"})
-  void a_later_retained_message_makes_it_outdated(String payload, int topicLength) {
+  void a_later_retained_message_makes_a_postponed_will_outdated(String payload, int topicLength) {
     topic = "t".repeat(topicLength);
     connectAndLeave("old", Parting.BY_SERVER, true, 0);
     publish(payload, true);
@@ -75,7 +75,7 @@ class WillTopicsTest {
     "BY_SERVER, true, 5, true, 4000",
     "LOST, true, 5, true, 0"
   })
-  void other_wills_go_out(
+  void a_will_that_is_not_outdated_is_published(
       Parting parting, boolean willRetains, long delaySeconds, boolean retain, long laterMillis) {
     connectAndLeave("old", parting, willRetains, delaySeconds);
     now += laterMillis;
@@ -85,7 +85,7 @@ class WillTopicsTest {
   }
 
   @Test
-  void so_does_a_delayed_message() {
+  void a_delayed_retained_message_makes_a_postponed_will_outdated() {
     connectAndLeave("old", Parting.BY_SERVER, true, 0);
     var online = Message.of(topic, "online".getBytes(UTF_8), 1, true);
     apply(new Command.Delay(online, now + 1_000, null, 0, 0));
@@ -94,7 +94,7 @@ class WillTopicsTest {
   }
 
   @Test
-  void so_does_a_message_of_a_data_rule() {
+  void a_retained_message_from_a_data_rule_makes_a_postponed_will_outdated() {
     apply(
         new Command.WantStreams(
             "n1", List.of(new Command.WantedStream("r", 1, "in", List.of("f")))));
@@ -118,7 +118,7 @@ class WillTopicsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void on_a_single_node_it_is_due_at_the_start_after_a_kill(boolean returns) {
+  void on_a_killed_single_node_a_will_counts_as_due_at_the_restart(boolean returns) {
     connect("old", true, 3);
     publish("before", true);
     apply(new Command.NodeUp("n1", 2));
@@ -130,7 +130,8 @@ class WillTopicsTest {
 
   @ParameterizedTest
   @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-  void in_a_cluster_it_is_due_at_the_last_batch_of_its_node(boolean outlives, boolean restarts) {
+  void in_a_cluster_a_will_counts_as_due_at_the_last_batch_of_its_node(
+      boolean outlives, boolean restarts) {
     apply(new Command.BeginBatch("n1", 1, 1));
     connect("old", true, 0);
     publish("online", true);
@@ -149,7 +150,8 @@ class WillTopicsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void a_message_to_its_own_will_topic_counts_only_if_another_will_is_there(boolean another) {
+  void a_clients_message_to_its_own_will_topic_counts_only_if_another_will_has_that_topic(
+      boolean another) {
     if (another) {
       connectAndLeave("old", Parting.BY_SERVER, true, 0);
     }
@@ -162,7 +164,7 @@ class WillTopicsTest {
   }
 
   @Test
-  void an_earlier_cluster_format_keeps_its_result() {
+  void an_earlier_cluster_format_still_publishes_an_outdated_will() {
     state.useFormat(3);
     connectAndLeave("old", Parting.BY_SERVER, true, 0);
     publish("online", true);

@@ -131,14 +131,14 @@ public final class Relais implements Broker, AutoCloseable {
     if (dashboard != null) {
       LOG.info("The dashboard is at {}", dashboard);
     }
-    noteAddresses(admin);
+    recordBoundAddresses(admin);
     var unused =
         failure.thenAcceptAsync(
             cause -> stopBecauseOf(cause, onFailure),
             Thread.ofPlatform().name("relais-failure")::start);
   }
 
-  private void noteAddresses(@Nullable AdminListener admin) {
+  private void recordBoundAddresses(@Nullable AdminListener admin) {
     List<ServingListener> serving = node.serving();
     for (int i = 0; i < serving.size(); i++) {
       if (serving.get(i).address() instanceof InetSocketAddress at) {

@@ -463,7 +463,7 @@ public final class RelaisBuilder {
           e.problems().stream()
               .map(
                   problem ->
-                      inWordsOfTheBuilder(problem) + dependencyFor(problem.message(), installed))
+                      describeForBuilder(problem) + dependencyFor(problem.message(), installed))
               .collect(Collectors.joining("\n")),
           e);
     }
@@ -471,7 +471,7 @@ public final class RelaisBuilder {
 
   /// Formats a problem without naming a command-line option as its origin. The builder passes its
   /// settings as such options, but the user has never seen them.
-  private static String inWordsOfTheBuilder(Problem problem) {
+  private static String describeForBuilder(Problem problem) {
     return problem.origin() instanceof Origin.Option option && option.text().startsWith("--")
         ? problem.message()
         : problem.toString();

@@ -39,14 +39,14 @@ class DecisionsTest {
                       @Override
                       public boolean mayPublish(
                           Client client, String topic, int qos, boolean retain) throws IOException {
-                        use("publish");
+                        failIfSelected("publish");
                         return !retain || "ann".equals(client.username());
                       }
 
                       @Override
                       public boolean maySubscribe(Client client, String filter, int qos)
                           throws IOException {
-                        use("subscribe");
+                        failIfSelected("subscribe");
                         return !client.clientId().equals(revoked)
                             && (filter.startsWith(client.username() + "/")
                                 || filter.startsWith("$sparkplug"));
@@ -54,12 +54,12 @@ class DecisionsTest {
                     })
                 .interceptor(
                     (_, message) -> {
-                      use("intercept");
+                      failIfSelected("intercept");
                       return message;
                     }));
   }
 
-  private void use(String call) throws IOException {
+  private void failIfSelected(String call) throws IOException {
     if (failing.equals(call)) {
       throw new IOException("the database restarts");
     }
@@ -81,7 +81,7 @@ class DecisionsTest {
 
   /// Asserts that `bob` receives only his own message. Queued messages keep their order, so if his
   /// own message arrives first, no other message was queued for him.
-  private void assertGetsOnlyItsOwn(MqttSocket bob) {
+  private void assertReceivesOnlyOwnMessages(MqttSocket bob) {
     bob.subscribe("bob/#", 1);
     publish("ann/new", "secret");
     publish("bob/new", "own");
@@ -121,22 +121,22 @@ class DecisionsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"publish", "intercept"})
-  void a_will_without_a_decision_is_not_left_out(String call) {
+  void a_will_without_a_decision_refuses_the_connection_instead_of_being_dropped(String call) {
     failing = call;
 
     assertThat(
-            running.answerTo(
+            running.responseTo(
                 options -> options.username("ann").will("ann/state", "offline", 1, true)))
         .isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
   }
 
   @Test
-  void a_queue_stays_while_nobody_can_decide_about_its_session() {
+  void a_queue_is_kept_while_the_authorizer_fails_for_its_session() {
     connect("device", "ann").subscribe("ann/#", 1).disconnect();
     publish("ann/t", "queued");
     failing = "subscribe";
 
-    assertThat(running.answerTo(options -> options.id("device").persistent().username("ann")))
+    assertThat(running.responseTo(options -> options.id("device").persistent().username("ann")))
         .isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
 
     failing = "";
@@ -149,7 +149,7 @@ class DecisionsTest {
     connect("device", "ann").subscribe(prefix + "ann/#", 1).disconnect();
     publish("ann/t", "queued");
 
-    assertGetsOnlyItsOwn(connect("device", "bob"));
+    assertReceivesOnlyOwnMessages(connect("device", "bob"));
   }
 
   private void leaveMessageWithoutSubscription() {
@@ -161,11 +161,11 @@ class DecisionsTest {
   }
 
   @Test
-  void a_message_that_has_outlived_its_subscription_is_only_for_who_may_read_it() {
+  void a_message_that_outlives_its_subscription_goes_only_to_a_user_who_may_read_it() {
     leaveMessageWithoutSubscription();
     assertThat(text(connect("device", "ann").expectPublish())).isEqualTo("unacknowledged");
 
-    assertGetsOnlyItsOwn(connect("device", "bob"));
+    assertReceivesOnlyOwnMessages(connect("device", "bob"));
   }
 
   private void startWithRules() {
@@ -177,11 +177,11 @@ class DecisionsTest {
   }
 
   @Test
-  void access_rules_check_such_a_message_too() {
+  void access_rules_also_check_a_message_that_outlives_its_subscription() {
     startWithRules();
     leaveMessageWithoutSubscription();
 
-    assertGetsOnlyItsOwn(connect("device", "bob"));
+    assertReceivesOnlyOwnMessages(connect("device", "bob"));
   }
 
   @Test
@@ -194,7 +194,7 @@ class DecisionsTest {
   }
 
   @Test
-  void nor_does_one_that_the_access_rules_refuse() {
+  void a_member_that_the_access_rules_refuse_takes_nothing_from_its_group() {
     startWithRules();
     connect("former", "ann").subscribe("$share/g/ann/#", 1).disconnect();
     connect("former", "bob");

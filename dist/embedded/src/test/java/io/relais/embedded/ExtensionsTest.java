@@ -66,25 +66,25 @@ class ExtensionsTest {
                 "authorization: {wide-filters: narrow, rules: [{effect: allow, filter: 'open/#'}]}"));
     MqttSocket client = running.connected("a").subscribe("open/a", 1);
 
-    assertThat(Running.answerTo(client, "open/b", "x").reason().isError()).isFalse();
-    assertThat(Running.answerTo(client, "open/secret", "x").reason())
+    assertThat(Running.responseTo(client, "open/b", "x").reason().isError()).isFalse();
+    assertThat(Running.responseTo(client, "open/secret", "x").reason())
         .isEqualTo(ReasonCode.NOT_AUTHORIZED);
-    assertThat(Running.answerTo(client, "$delayed/1/open/secret", "x").reason())
+    assertThat(Running.responseTo(client, "$delayed/1/open/secret", "x").reason())
         .isEqualTo(ReasonCode.NOT_AUTHORIZED);
-    assertThat(Running.answerTo(client, "closed", "x").reason())
+    assertThat(Running.responseTo(client, "closed", "x").reason())
         .isEqualTo(ReasonCode.NOT_AUTHORIZED);
     assertThat(
             client
                 .suback(Properties.NONE, subscription("open/secret", 0), subscription("#", 0))
                 .reasons())
         .containsOnly(ReasonCode.NOT_AUTHORIZED);
-    assertThat(running.answerTo(options -> options.id("open/secret")))
+    assertThat(running.responseTo(options -> options.id("open/secret")))
         .isEqualTo(ReasonCode.NOT_AUTHORIZED);
   }
 
   @ParameterizedTest
   @CsvSource({"true, 1", "false, 5"})
-  void a_stable_authorizer_is_asked_once_for_a_topic(boolean isStable, int times) {
+  void a_stable_authorizer_is_called_once_per_topic(boolean isStable, int times) {
     var calls = new AtomicInteger();
     running.start(Relais.builder().authorizer(denying("other", calls, isStable)));
     MqttSocket client = running.connected("a");
@@ -125,7 +125,7 @@ class ExtensionsTest {
   }
 
   @Test
-  void a_new_message_of_an_interceptor_keeps_the_qos_of_the_client() {
+  void a_message_that_an_interceptor_replaces_keeps_its_original_qos() {
     running.start(Relais.builder().interceptor((_, _) -> Message.of("new", "y")));
     MqttSocket reader = running.connected("reader").subscribe("#", 1);
 
@@ -139,7 +139,7 @@ class ExtensionsTest {
     Relais broker =
         running.start(Relais.builder().authorizer(denying("secret", new AtomicInteger(), false)));
     MqttSocket client = running.connected("a");
-    Running.answerTo(client, "secret", "x");
+    Running.responseTo(client, "secret", "x");
 
     client.disconnect();
 
@@ -161,7 +161,7 @@ class ExtensionsTest {
                         Map.of("effect", "deny", "filter", "acme/secret"),
                         Map.of("effect", "deny", "filter", "#"))));
 
-    Running.answerTo(running.connected("a"), "secret", "x");
+    Running.responseTo(running.connected("a"), "secret", "x");
 
     await()
         .untilAsserted(
@@ -185,7 +185,7 @@ class ExtensionsTest {
   }
 
   @Test
-  void neither_a_will_nor_a_delay_gets_around_an_interceptor() {
+  void neither_a_will_nor_a_delayed_message_bypasses_an_interceptor() {
     Relais broker =
         running.start(
             Relais.builder()
@@ -203,7 +203,7 @@ class ExtensionsTest {
     running.open().connect("changed", options -> options.will("checked/will", "x", 1, false));
     MqttSocket writer = running.connected("writer");
 
-    Packet.Puback refused = Running.answerTo(writer, "$delayed/1/checked/a", "bad");
+    Packet.Puback refused = Running.responseTo(writer, "$delayed/1/checked/a", "bad");
     broker.drop("refused");
     broker.drop("changed");
 
@@ -220,7 +220,7 @@ class ExtensionsTest {
   @ParameterizedTest
   @ValueSource(strings = {"error", "null", "hang", "wildcard", "reserved", "large"})
   @SuppressWarnings("NullAway") // a plugin can return null despite the annotations
-  void an_interceptor_that_fails_disconnects_and_holds_up_nobody_else(String fault) {
+  void a_failing_interceptor_disconnects_the_publisher_and_blocks_no_other_client(String fault) {
     var never = new CountDownLatch(1);
     running.start(
         Relais.builder()
@@ -264,11 +264,11 @@ class ExtensionsTest {
                   }
                 }));
 
-    assertThat(running.answerTo(options -> options.id("1").username("ACCEPT")))
+    assertThat(running.responseTo(options -> options.id("1").username("ACCEPT")))
         .isEqualTo(ReasonCode.SUCCESS);
-    assertThat(running.answerTo(options -> options.id("1").username("boom")))
+    assertThat(running.responseTo(options -> options.id("1").username("boom")))
         .isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
-    assertThat(running.answerTo(options -> options.id("boom").username("ACCEPT")))
+    assertThat(running.responseTo(options -> options.id("boom").username("ACCEPT")))
         .isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
   }
 
@@ -293,7 +293,7 @@ class ExtensionsTest {
     }
     assertThat(loginsStarted.await(30, TimeUnit.SECONDS)).isTrue();
 
-    assertThat(Running.answerTo(publisher, "a", "x").reason().isError()).isFalse();
+    assertThat(Running.responseTo(publisher, "a", "x").reason().isError()).isFalse();
     releaseLogins.countDown();
   }
 }

@@ -50,7 +50,7 @@ class HooksTest {
   }
 
   @Test
-  void events_have_the_client_of_the_login_with_its_attributes() throws InterruptedException {
+  void events_carry_the_authenticated_client_and_its_attributes() throws InterruptedException {
     Relais broker =
         running.start(
             Relais.builder()
@@ -92,7 +92,7 @@ class HooksTest {
   }
 
   @Test
-  void a_login_can_expire_be_refused_with_a_reason_or_be_put_off() {
+  void a_login_can_expire_be_refused_with_a_reason_or_fail_temporarily() {
     Relais broker =
         running.start(
             Relais.builder()
@@ -109,11 +109,11 @@ class HooksTest {
     MqttSocket brief = running.open();
     brief.connect("a", options -> options.username("short"));
 
-    assertThat(running.answerTo(options -> options.username("later")))
+    assertThat(running.responseTo(options -> options.username("later")))
         .isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
-    assertThat(running.answerTo(options -> options.username("over")))
+    assertThat(running.responseTo(options -> options.username("over")))
         .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
-    assertThat(running.answerTo(options -> options.username("locked")))
+    assertThat(running.responseTo(options -> options.username("locked")))
         .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     assertThat(broker.explain("#"))
         .contains("the account is locked")
@@ -123,7 +123,8 @@ class HooksTest {
   }
 
   @Test
-  void a_listener_sees_sender_expiry_format_and_what_was_stored() throws InterruptedException {
+  void a_listener_sees_the_sender_expiry_format_and_stored_flag_of_a_message()
+      throws InterruptedException {
     Relais broker = running.start(Relais.builder());
     broker.publish(
         Message.of("a", "old").withRetain(true).withUtf8(true).withExpiry(Duration.ofHours(1)));
@@ -141,7 +142,7 @@ class HooksTest {
   }
 
   @Test
-  void one_client_gets_a_message_also_while_it_is_away_until_its_session_ends() {
+  void publish_to_reaches_one_client_even_offline_until_its_session_ends() {
     Relais broker = running.start(Relais.builder().set("limits.queue-messages", 1));
     MqttSocket online = running.connected("near").subscribe("#", 1);
     MqttSocket offline = running.open();
@@ -168,7 +169,7 @@ class HooksTest {
   }
 
   @Test
-  void messages_without_waiting_stay_in_order_and_each_drop_is_told() {
+  void asynchronous_publishes_stay_in_order_and_each_drop_is_reported() {
     Relais broker =
         running.start(
             Relais.builder()
@@ -191,7 +192,7 @@ class HooksTest {
   }
 
   @Test
-  void a_key_store_gives_tls_and_says_which_clients_to_trust(@TempDir Path folder)
+  void a_key_store_provides_the_tls_key_and_the_trusted_client_certificates(@TempDir Path folder)
       throws Exception {
     Path file = folder.resolve("keys.p12");
     assertThat(
@@ -238,7 +239,7 @@ class HooksTest {
   }
 
   @Test
-  void answers_come_on_threads_of_the_broker() {
+  void futures_complete_on_the_brokers_callback_threads() {
     Relais broker = running.start(Relais.builder());
     Set<String> threads = new HashSet<>();
     await()

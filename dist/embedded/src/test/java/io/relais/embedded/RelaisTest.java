@@ -45,7 +45,7 @@ class RelaisTest {
   }
 
   @Test
-  void by_default_it_has_one_free_port_and_no_dashboard() {
+  void by_default_the_broker_listens_on_one_free_port_and_has_no_dashboard() {
     Relais first = running.start(Relais.builder());
     Relais second = running.start(Relais.builder());
 
@@ -56,7 +56,7 @@ class RelaisTest {
   }
 
   @Test
-  void a_port_in_use_names_the_builder_call_for_another_port() {
+  void the_error_for_a_port_in_use_suggests_a_builder_call_for_another_port() {
     Relais first = running.start(Relais.builder().port(ServerProcess.freePort()));
     RelaisBuilder second = Relais.builder().port(first.port());
 
@@ -91,7 +91,8 @@ class RelaisTest {
   }
 
   @Test
-  void a_subscription_gets_retained_messages_first_and_nothing_after_its_end() throws Exception {
+  void a_subscription_gets_retained_messages_first_and_nothing_after_it_is_closed()
+      throws Exception {
     Relais broker = running.start(Relais.builder());
     IntStream.range(0, 250)
         .forEach(i -> broker.publish(Message.of("kept/" + i, "old").withRetain(true)));
@@ -147,7 +148,7 @@ class RelaisTest {
   }
 
   @Test
-  void set_takes_lists_and_sections_and_no_value_without_a_text() {
+  void set_accepts_lists_and_sections_but_rejects_values_without_a_string_form() {
     RelaisBuilder builder =
         Relais.builder()
             .yaml(
@@ -157,8 +158,8 @@ class RelaisTest {
     running.start(builder);
 
     MqttSocket client = running.connected("a");
-    assertThat(Running.answerTo(client, "c,d", "x").reason().isError()).isFalse();
-    assertThat(Running.answerTo(client, "b", "x").reason()).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+    assertThat(Running.responseTo(client, "c,d", "x").reason().isError()).isFalse();
+    assertThat(Running.responseTo(client, "b", "x").reason()).isEqualTo(ReasonCode.NOT_AUTHORIZED);
     assertThatThrownBy(() -> builder.set("admin.password", "secret".toCharArray()))
         .hasMessageStartingWith("admin.password is a char[]; use a string");
   }
@@ -185,7 +186,7 @@ class RelaisTest {
   }
 
   @Test
-  void a_slow_listener_misses_messages_and_knows_how_many() {
+  void a_slow_listener_misses_messages_and_its_subscription_counts_them() {
     Relais broker = running.start(Relais.builder().memoryBytes(16 << 20));
     var go = new CompletableFuture<Boolean>();
     Subscription slow =
@@ -199,7 +200,7 @@ class RelaisTest {
   }
 
   @Test
-  void what_mqtt_cannot_carry_is_refused() {
+  void invalid_topics_oversized_payloads_and_publishing_after_close_are_refused() {
     Relais broker = running.start(Relais.builder().maxPayloadBytes(4));
 
     assertThatThrownBy(() -> broker.publish("a/#", "x"))
@@ -213,7 +214,7 @@ class RelaisTest {
   }
 
   @Test
-  void methods_override_yaml_and_yaml_the_defaults() {
+  void builder_methods_override_yaml_and_yaml_overrides_the_defaults() {
     Relais broker =
         running.start(
             Relais.builder()
@@ -234,7 +235,7 @@ class RelaisTest {
   }
 
   @Test
-  void all_mistakes_are_named_at_once() {
+  void all_configuration_errors_are_reported_at_once() {
     RelaisBuilder builder =
         Relais.builder().set("limits.queue-mesages", 1).yaml("mqtt:\n  max-qos: 7");
 
@@ -264,20 +265,20 @@ class RelaisTest {
   }
 
   @Test
-  void with_a_user_nobody_else_gets_in() {
+  void once_a_user_is_configured_all_other_logins_are_refused() {
     running.start(Relais.builder().user("ann", "secret"));
 
-    assertThat(running.answerTo(options -> options.username("ann").password("secret")))
+    assertThat(running.responseTo(options -> options.username("ann").password("secret")))
         .isEqualTo(ReasonCode.SUCCESS);
-    assertThat(running.answerTo(options -> options.username("ann").password("wrong")))
+    assertThat(running.responseTo(options -> options.username("ann").password("wrong")))
         .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
-    assertThat(running.answerTo(options -> options.username("bob").password("secret")))
+    assertThat(running.responseTo(options -> options.username("bob").password("secret")))
         .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
-    assertThat(running.answerTo(options -> options)).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+    assertThat(running.responseTo(options -> options)).isEqualTo(ReasonCode.NOT_AUTHORIZED);
   }
 
   @Test
-  void it_leaves_the_properties_of_the_jvm_and_no_thread_behind() {
+  void the_broker_changes_no_system_properties_and_leaves_no_thread_behind() {
     // makes the JDK set user.timezone before the properties are copied
     var _ = ZoneId.systemDefault();
     var properties = new HashMap<>(System.getProperties());

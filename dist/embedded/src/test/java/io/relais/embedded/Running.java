@@ -48,11 +48,11 @@ final class Running implements AfterEachCallback {
     return socket;
   }
 
-  ReasonCode answerTo(UnaryOperator<Connecting> options) {
+  ReasonCode responseTo(UnaryOperator<Connecting> options) {
     return open().sendConnect("asking", options).expect(Packet.Connack.class).reason();
   }
 
-  static Packet.Puback answerTo(MqttSocket socket, String topic, String payload) {
+  static Packet.Puback responseTo(MqttSocket socket, String topic, String payload) {
     return socket.sendPublish(topic, payload, 1, socket.nextPacketId()).expect(Packet.Puback.class);
   }
 

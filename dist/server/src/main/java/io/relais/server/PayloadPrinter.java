@@ -75,7 +75,7 @@ public final class PayloadPrinter {
       String topic, byte[] payload, @Nullable String contentType, Consumer<String> onProblem) {
     try {
       Decoded decoded =
-          decoder.reveal(
+          decoder.decodeForDisplay(
               Arrival.now(topic, payload, contentType, birth -> births.getOrDefault(birth, "")));
       if (decoded != null && decoded.problem() != null) {
         onProblem.accept(decoded.problem().getMessage());

@@ -26,7 +26,7 @@ class PayloadPrinterTest {
     "eu/acme/, eu/acme/spBv1.0/g/NBIRTH/e",
     "eu/acme/, $tenant/eu/acme/$sparkplug/certificates/spBv1.0/g/NBIRTH/e"
   })
-  void a_birth_explains_only_the_data_of_its_own_tenant(String mountPoint, String birthTopic) {
+  void a_birth_resolves_aliases_only_for_its_own_tenant(String mountPoint, String birthTopic) {
     printer.see(birthTopic, BIRTH);
 
     byte[] sameTenant =

@@ -67,7 +67,7 @@ class StarterTest {
   }
 
   @Test
-  void a_port_in_use_names_the_property_for_another_port() {
+  void the_error_for_a_port_in_use_suggests_the_property_for_another_port() {
     try (Relais first = Relais.builder().port(ServerProcess.freePort()).start()) {
       String port = "--relais.port=" + first.port();
 
@@ -83,7 +83,7 @@ class StarterTest {
   }
 
   @Test
-  void clients_come_after_the_runners_and_leave_before_the_beans() {
+  void clients_are_served_after_the_runners_and_disconnected_before_the_beans_close() {
     var device = new CompletableFuture<MqttSocket>();
 
     try (var context =

@@ -37,7 +37,7 @@ class DataDirectoryTest {
   /// A new directory gets the previous format, because the node may join a cluster whose upgrade is
   /// not finalized.
   @Test
-  void a_directory_is_made_with_the_previous_format_and_found_again() throws IOException {
+  void a_directory_is_created_with_the_previous_format_and_can_be_reopened() throws IOException {
     Path path = folder.resolve("new/data");
     DataDirectory.open(path, new RocksEngine()).close();
 
@@ -61,7 +61,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void nobody_but_the_owner_may_read_what_is_made() throws IOException {
+  void only_the_owner_can_read_the_created_files_and_directories() throws IOException {
     Path path = folder.resolve("new/data");
 
     DataDirectory.open(path, new RocksEngine()).close();
@@ -71,7 +71,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void a_directory_that_everybody_may_read_is_closed_and_one_for_a_group_is_not()
+  void a_world_readable_directory_is_made_private_but_a_group_readable_one_is_not()
       throws IOException {
     DataDirectory.open(folder, new RocksEngine()).close();
     Path state = folder.resolve("state");
@@ -86,7 +86,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void a_directory_that_holds_something_else_keeps_its_mode_and_the_state_in_it_is_closed()
+  void a_directory_with_unrelated_files_keeps_its_mode_but_its_state_folder_is_private()
       throws IOException {
     Files.createFile(folder.resolve("other"));
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -97,7 +97,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void a_directory_with_an_app_backup_or_the_files_from_before_a_recovery_is_closed()
+  void a_directory_with_an_app_backup_or_files_from_before_a_recovery_is_made_private()
       throws IOException {
     DataDirectory.open(folder, new RocksEngine()).close();
     Files.createFile(folder.resolve("app-backup.zip"));
@@ -118,7 +118,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void who_comes_second_is_told_who_has_it() throws IOException {
+  void opening_a_locked_directory_fails_and_names_the_process_that_holds_it() throws IOException {
     try (var held = DataDirectory.open(folder, new RocksEngine())) {
       assertThatThrownBy(() -> DataDirectory.open(folder, new RocksEngine()))
           .isInstanceOf(IOException.class)
@@ -133,7 +133,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void a_format_that_is_not_known_is_refused_and_left_as_it_is() throws IOException {
+  void an_unknown_format_is_refused_and_left_unchanged() throws IOException {
     for (String format : new String[] {"relais store format 4\n", "what\n", "x".repeat(300)}) {
       Files.writeString(folder.resolve("format"), format);
 
@@ -155,7 +155,8 @@ class DataDirectoryTest {
   }
 
   @Test
-  void what_is_no_data_directory_is_said_and_not_made_one() throws IOException {
+  void open_existing_refuses_a_directory_without_relais_data_and_leaves_it_empty()
+      throws IOException {
     assertThatThrownBy(() -> DataDirectory.openExisting(folder, new RocksEngine()))
         .hasMessageStartingWith("There is no Relais data in ");
 
@@ -165,8 +166,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void no_node_starts_on_an_import_that_was_interrupted_and_another_import_begins_anew()
-      throws Exception {
+  void an_interrupted_import_prevents_a_start_and_a_new_import_starts_over() throws Exception {
     Path path = folder.resolve("data");
     try (var interrupted = DataDirectory.openToFill(path, new RocksEngine())) {
       RocksTables.open(interrupted.importing(), 1 << 20).close();
@@ -182,7 +182,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void an_import_that_is_given_up_leaves_nothing() throws Exception {
+  void an_abandoned_import_leaves_nothing_behind() throws Exception {
     Path path = folder.resolve("data");
     try (var abandoned = StoreImport.into(path, new RocksEngine())) {
       abandoned.put(new StoredItem.Header(DataDirectory.FORMAT, 0, 0, 0, 0));
@@ -192,7 +192,7 @@ class DataDirectoryTest {
   }
 
   @Test
-  void nothing_is_imported_into_what_is_not_empty() throws IOException {
+  void an_import_into_a_non_empty_directory_is_refused() throws IOException {
     Files.writeString(folder.resolve("mine"), "text");
 
     assertThatThrownBy(() -> StoreImport.into(folder, new RocksEngine()))

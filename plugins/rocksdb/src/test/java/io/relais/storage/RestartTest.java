@@ -61,7 +61,8 @@ class RestartTest {
       history.addAll(batch);
 
       List<Object> expected = apply(steady, batch, now);
-      List<Object> actual = apply(restarted, batch.stream().map(RandomHistory::sent).toList(), now);
+      List<Object> actual =
+          apply(restarted, batch.stream().map(RandomHistory::roundTrip).toList(), now);
 
       assertThat(actual).as("seed %d, %s", seed, history).isEqualTo(expected);
       assertThat(view(restarted)).as("seed %d, %s", seed, history).isEqualTo(view(steady));
@@ -73,7 +74,7 @@ class RestartTest {
         restarted = State.open(tables.get(), restartedEffects, restored -> {});
       }
     }
-    soundAndTheSameWhenWrittenAnew(seed, restarted, tables, closes);
+    assertSoundAndSurvivesRewrite(seed, restarted, tables, closes);
     assertThat(restartedEffects.queued).as("seed %d", seed).isEqualTo(steadyEffects.queued);
     assertThat(restartedEffects.dropped).as("seed %d", seed).isEqualTo(steadyEffects.dropped);
     assertThat(restartedEffects.offered).as("seed %d", seed).isEqualTo(steadyEffects.offered);
@@ -83,7 +84,7 @@ class RestartTest {
     }
   }
 
-  private static void soundAndTheSameWhenWrittenAnew(
+  private static void assertSoundAndSurvivesRewrite(
       int seed, State restarted, Supplier<Tables> open, boolean closes)
       throws InvalidItemException {
     if (closes) {

@@ -48,7 +48,7 @@ class StateTest {
   private long now = 1_000_000;
 
   @Test
-  void a_session_is_found_again_with_its_subscriptions_and_queue() throws Exception {
+  void a_session_resumes_with_its_subscriptions_and_queue() throws Exception {
     long epoch = claim("c", false, 60, null).epoch();
     subscribe("c", epoch, "a/+", 1);
     release("c", epoch, false);
@@ -77,7 +77,7 @@ class StateTest {
   }
 
   @Test
-  void a_change_of_a_user_leaves_what_it_does_not_name_and_may_demand_the_hash_that_was_seen() {
+  void changing_a_user_keeps_omitted_fields_and_can_require_the_previous_hash() {
     apply(new Command.PutUser("ann", "first", List.of("staff"), true));
 
     Outcome changed = apply(new Command.ChangeUser("ann", "first", "second", null));
@@ -97,7 +97,7 @@ class StateTest {
   }
 
   @Test
-  void a_user_without_groups_is_kept_as_the_hash_alone_and_one_with_groups_is_read_back() {
+  void a_user_without_groups_is_stored_as_only_the_hash_and_groups_survive_a_round_trip() {
     var old = new ByteWriter(64).sized("hash").copy();
     var plain = new ByteWriter(64);
     var grouped = new ByteWriter(64);
@@ -112,7 +112,7 @@ class StateTest {
   }
 
   @Test
-  void the_hash_of_a_user_is_in_no_text_of_the_command() {
+  void user_commands_omit_the_password_hash_from_to_string() {
     assertThat(new Command.ChangeUser("ann", "secret", "secret", null).toString())
         .doesNotContain("secret");
     assertThat(new Command.PutUser("ann", "secret").toString())
@@ -121,7 +121,7 @@ class StateTest {
   }
 
   @Test
-  void clean_start_ends_the_stored_session_and_publishes_the_will_that_waited() throws Exception {
+  void clean_start_ends_the_stored_session_and_publishes_its_pending_will() throws Exception {
     long epoch = claim("c", false, 60, will("gone", 30)).epoch();
     subscribe("c", epoch, "a", 1);
     release("c", epoch, true);
@@ -135,7 +135,7 @@ class StateTest {
   }
 
   @Test
-  void a_connection_hears_that_its_session_was_ended() {
+  void a_connection_is_notified_when_its_session_is_ended() {
     long epoch = claim("c", false, 60, null).epoch();
 
     apply(new Command.EndSession("c"));
@@ -178,7 +178,8 @@ class StateTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 3})
-  void what_a_group_gave_at_qos_2_returns_as_far_as_it_was_not_sent(int sent) throws Exception {
+  void unsent_qos_2_messages_return_to_the_shared_queue_when_the_member_leaves(int sent)
+      throws Exception {
     var group = SubscriptionFilter.parse("$share/g/t");
     long epoch = claim("c", false, 60, null).epoch();
     subscribe("c", epoch, group.text(), 2);
@@ -198,7 +199,7 @@ class StateTest {
   }
 
   @Test
-  void a_clean_start_gives_no_other_member_what_may_have_been_sent_at_qos_2() throws Exception {
+  void a_clean_start_does_not_reassign_qos_2_messages_that_may_have_been_sent() throws Exception {
     var group = SubscriptionFilter.parse("$share/g/t");
     subscribe("other", claim("other", false, 60, null).epoch(), group.text(), 2);
     subscribe("c", claim("c", false, 60, null).epoch(), group.text(), 2);
@@ -212,7 +213,7 @@ class StateTest {
   }
 
   @Test
-  void a_subscription_is_withdrawn_only_of_a_session_that_is_away() throws Exception {
+  void a_subscription_can_be_withdrawn_only_from_an_offline_session() throws Exception {
     long epoch = claim("c", false, 60, null).epoch();
     subscribe("c", epoch, "t", 1);
     subscribe("c", epoch, "u", 1);
@@ -230,7 +231,7 @@ class StateTest {
   }
 
   @Test
-  void the_end_of_a_group_spares_what_came_since() throws Exception {
+  void ending_a_group_keeps_the_messages_that_arrived_later() throws Exception {
     var group = SubscriptionFilter.parse("$share/g/t");
     long epoch = claim("c", false, 60, null).epoch();
     subscribe("c", epoch, group.text(), 1);
@@ -263,7 +264,7 @@ class StateTest {
   }
 
   @Test
-  void a_message_of_qos_0_is_handed_to_who_is_connected_and_kept_for_nobody() throws Exception {
+  void a_qos_0_message_goes_to_connected_sessions_and_is_not_queued() throws Exception {
     long online = claim("here", false, 60, null).epoch();
     subscribe("here", online, "a", 2);
     long offline = claim("away", false, 60, null).epoch();
@@ -278,8 +279,7 @@ class StateTest {
   }
 
   @Test
-  void a_received_id_keeps_its_message_from_being_kept_twice_until_it_is_forgotten()
-      throws Exception {
+  void a_received_packet_id_prevents_storing_a_duplicate_until_pubrel() throws Exception {
     long subscriber = claim("s", false, 60, null).epoch();
     subscribe("s", subscriber, "a", 2);
     long epoch = claim("p", false, 60, null).epoch();
@@ -314,7 +314,7 @@ class StateTest {
   }
 
   @Test
-  void what_was_sent_is_not_dropped_when_the_client_returns_with_a_smaller_window()
+  void sent_messages_are_not_dropped_when_the_client_reconnects_with_a_smaller_window()
       throws Exception {
     limit(new StoreLimits(3, 1 << 20, false, 10, 10, 1 << 30, 10, 1 << 20));
     long epoch = claim("c", false, 60, null).epoch(); // the claim has a window of 2
@@ -365,7 +365,7 @@ class StateTest {
   }
 
   @Test
-  void the_bound_of_all_bytes_holds_and_is_free_again_after_acknowledgement() throws Exception {
+  void the_total_byte_limit_applies_and_an_acknowledgement_frees_space() throws Exception {
     int messageBytes = message("a", "x".repeat(100), 1, false).bytes();
     limit(new StoreLimits(100, 1 << 20, true, 10, 10, 2L * messageBytes, 10, 1 << 20));
     long epoch = claim("c", false, 60, null).epoch();
@@ -382,7 +382,7 @@ class StateTest {
   }
 
   @Test
-  void a_will_without_delay_goes_out_when_the_connection_ends() {
+  void a_will_without_delay_is_published_when_the_connection_ends() {
     long epoch = claim("c", false, 60, will("gone", 0)).epoch();
 
     release("c", epoch, true);
@@ -391,29 +391,29 @@ class StateTest {
   }
 
   @Test
-  void a_will_to_a_delayed_topic_is_published_to_the_topic_behind_the_delay() {
+  void a_will_to_a_delayed_topic_is_published_later_without_the_delay_prefix() {
     long epoch = claim("c", false, 60, will("$delayed/3/gone", 0)).epoch();
 
     release("c", epoch, true);
-    pass(2);
+    advanceSeconds(2);
     int early = effects.published.size();
-    pass(2);
+    advanceSeconds(2);
 
     assertThat(early).isZero();
     assertThat(effects.published).extracting(Message::topic).containsExactly("gone");
   }
 
   @Test
-  void a_will_waits_for_its_delay_and_a_return_cancels_it() {
+  void a_will_waits_for_its_delay_and_a_reconnect_cancels_it() {
     long epoch = claim("c", false, 60, will("gone", 5)).epoch();
     release("c", epoch, true);
-    pass(4);
+    advanceSeconds(4);
     epoch = claim("c", false, 60, will("gone", 5)).epoch();
-    pass(10);
+    advanceSeconds(10);
     int afterReturn = effects.published.size();
 
     release("c", epoch, true);
-    pass(6);
+    advanceSeconds(6);
 
     assertThat(afterReturn).isZero();
     assertThat(effects.published).hasSize(1);
@@ -424,7 +424,7 @@ class StateTest {
     long epoch = claim("c", false, 2, will("gone", 500)).epoch();
 
     release("c", epoch, true);
-    pass(3);
+    advanceSeconds(3);
 
     assertThat(effects.published).hasSize(1);
     assertThat(effects.ended).containsExactly("c");
@@ -437,9 +437,9 @@ class StateTest {
     subscribe("c", epoch, "a", 1);
     release("c", epoch, false);
 
-    pass(4);
+    advanceSeconds(4);
     boolean before = store.hasSession("c");
-    pass(2);
+    advanceSeconds(2);
 
     assertThat(before).isTrue();
     assertThat(store.hasSession("c")).isFalse();
@@ -452,9 +452,9 @@ class StateTest {
 
     apply(new Command.NodeUp(NODE, 2));
     apply(new Command.Disown(NODE, 2, store.ownedBefore(NODE, 2)));
-    pass(9);
+    advanceSeconds(9);
     assertThat(effects.published).as("within the grace").isEmpty();
-    pass(2);
+    advanceSeconds(2);
 
     assertThat(effects.published).extracting(Message::topic).containsExactly("gone");
     assertThat(store.hasSession("c")).isTrue();
@@ -494,7 +494,7 @@ class StateTest {
             message("a", "x", 1, true).withExpiry(now + 1000), null, 0, 0, List.of()));
     int before = store.readRetained("a", null, 10).messages().size();
 
-    pass(2);
+    advanceSeconds(2);
 
     assertThat(before).isEqualTo(1);
     assertThat(store.sizes().retainedMessages()).isZero();
@@ -502,7 +502,8 @@ class StateTest {
   }
 
   @Test
-  void retained_messages_of_qos_1_are_queued_and_those_of_qos_0_come_back() throws Exception {
+  void retained_qos_1_messages_are_queued_and_qos_0_messages_are_returned_directly()
+      throws Exception {
     append("a/1", "one", 1, true);
     append("a/0", "zero", 0, true);
     long epoch = claim("c", false, 60, null).epoch();
@@ -529,9 +530,9 @@ class StateTest {
     subscribe("c", epoch, "a", 1);
     apply(new Command.Delay(message("a", "x", 1, false), now + 3000, "p", 0, 0));
 
-    pass(2);
+    advanceSeconds(2);
     int early = effects.queued.size();
-    pass(2);
+    advanceSeconds(2);
 
     assertThat(early).isZero();
     assertThat(effects.queued).containsExactly("c 0 a=x");
@@ -542,13 +543,13 @@ class StateTest {
   void a_delayed_message_that_is_dropped_is_never_published_and_makes_room() throws Exception {
     apply(new Command.Delay(message("a", "x", 1, false), now + 3000, null, 0, 0));
     apply(new Command.Delay(message("b", "y", 1, false), now + 3000, null, 0, 0));
-    pass(0);
+    advanceSeconds(0);
     List<DelayedMessage> waiting = store.readDelayed(0, 10);
     long id = waiting.getFirst().id();
 
     Outcome dropped = apply(new Command.DropDelayed(id));
     Outcome again = apply(new Command.DropDelayed(id));
-    pass(4);
+    advanceSeconds(4);
 
     assertThat(waiting).extracting(delayed -> delayed.message().topic()).containsExactly("a", "b");
     assertThat(store.readDelayed(waiting.getLast().id(), 10)).isEmpty();
@@ -579,7 +580,7 @@ class StateTest {
   }
 
   @Test
-  void an_exclusive_filter_has_one_holder_until_it_lets_go() throws Exception {
+  void an_exclusive_filter_has_one_holder_until_the_holder_unsubscribes() throws Exception {
     long first = claim("c", false, 60, null).epoch();
     long second = claim("d", false, 60, null).epoch();
     StoredSubscription exclusive = subscription("$exclusive/a", 1);
@@ -622,7 +623,7 @@ class StateTest {
   }
 
   @Test
-  void reading_in_pages_gives_what_reading_at_once_gives() {
+  void reading_retained_messages_in_pages_gives_the_same_result_as_a_single_read() {
     for (int i = 0; i < 57; i++) {
       append("r/" + i % 7 + "/" + i, "x", 0, true);
     }
@@ -713,7 +714,7 @@ class StateTest {
   }
 
   /// Advances the time and fires everything that has become due.
-  private void pass(int seconds) {
+  private void advanceSeconds(int seconds) {
     now += seconds * 1000L;
     for (Command.Due due : store.due(now, 100)) {
       apply(new Command.Fire(due));

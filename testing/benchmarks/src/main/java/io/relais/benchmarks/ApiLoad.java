@@ -36,7 +36,7 @@ final class ApiLoad {
       Ends with 0; 1 if something failed; 2 if the command line is wrong.
       """;
 
-  private static final int VISITORS = 8; // clients that log in repeatedly
+  private static final int LOGIN_CLIENTS = 8; // clients that log in repeatedly
 
   record Asked(int stored, int connected, int rounds, double seconds, double warmSeconds) {
     static Asked parse(List<String> words) {
@@ -53,12 +53,12 @@ final class ApiLoad {
   }
 
   private final Bench bench;
-  private final Asked asked;
+  private final Asked arguments;
   private final Path directory;
 
   private ApiLoad(Bench bench, Asked arguments) throws IOException {
     this.bench = bench;
-    this.asked = arguments;
+    this.arguments = arguments;
     this.directory = bench.newRunDirectory();
   }
 
@@ -77,33 +77,35 @@ final class ApiLoad {
     Machine machine = Machine.here(bench.root(), bench.children());
     try (RunningBroker running = start(relais, "stored")) {
       var operator = new Operator(running);
-      tell(operator.callTable("on an empty node", 0));
+      print(operator.callTable("on an empty node", 0));
       try (Crowd crowd = new Crowd(running)) {
         long startNanos = System.nanoTime();
-        crowd.store(asked.stored());
+        crowd.store(arguments.stored());
         System.err.printf(
             "%d sessions stored in %.0f s%n",
-            asked.stored(), (System.nanoTime() - startNanos) / 1e9);
+            arguments.stored(), (System.nanoTime() - startNanos) / 1e9);
       }
-      tell(
-          operator.callTable("with %,d sessions stored".formatted(asked.stored()), asked.stored()));
+      print(
+          operator.callTable(
+              "with %,d sessions stored".formatted(arguments.stored()), arguments.stored()));
     }
     try (RunningBroker running = start(relais, "connected")) {
       var operator = new Operator(running);
       try (Crowd crowd = new Crowd(running)) {
-        crowd.connect(asked.connected());
-        tell(
+        crowd.connect(arguments.connected());
+        print(
             operator.callTable(
-                "with %,d clients connected".formatted(asked.connected()), asked.connected()));
+                "with %,d clients connected".formatted(arguments.connected()),
+                arguments.connected()));
       }
     }
-    logIns(relais);
+    measureLogins(relais);
     String circumstances = "relais: " + version + "\n" + machine.text();
-    tell("\n" + circumstances.stripTrailing());
+    print("\n" + circumstances.stripTrailing());
     return 0;
   }
 
-  private static void tell(String line) {
+  private static void print(String line) {
     System.out.println(line);
   }
 
@@ -118,13 +120,13 @@ final class ApiLoad {
 
   // ---- log-ins
 
-  private void logIns(Relais relais) throws IOException, InterruptedException {
+  private void measureLogins(Relais relais) throws IOException, InterruptedException {
     List<Double> quiet = new ArrayList<>();
     List<Double> quiet50 = new ArrayList<>();
     List<Double> busy = new ArrayList<>();
     List<Double> busy50 = new ArrayList<>();
     List<Double> logIns = new ArrayList<>();
-    for (int round = 1; round <= asked.rounds(); round++) {
+    for (int round = 1; round <= arguments.rounds(); round++) {
       for (boolean logsIn : round % 2 == 1 ? List.of(false, true) : List.of(true, false)) {
         String name = "log-ins-%d-%s".formatted(round, logsIn);
         try (RunningBroker running = start(relais, name)) {
@@ -140,7 +142,7 @@ final class ApiLoad {
             report = whileLoggingIn(running, loginCount, name);
             logIns.add(loginCount.get() / ((System.nanoTime() - startNanos) / 1e9));
           } else {
-            report = flow(running, name);
+            report = measureLatency(running, name);
           }
           (logsIn ? busy50 : quiet50).add(report.number("p50"));
           (logsIn ? busy : quiet).add(report.number("p99"));
@@ -149,16 +151,16 @@ final class ApiLoad {
         }
       }
     }
-    tell(
+    print(
         "\n2,000 messages a second at QoS 1, microseconds to the subscriber, %d rounds: median (lowest-highest)"
-            .formatted(asked.rounds()));
-    tell(
+            .formatted(arguments.rounds()));
+    print(
         new Table(
                 List.of("beside it", "log-ins/s", "p50", "p99"),
                 List.of(
                     List.of("nothing", "0", spread(quiet50), spread(quiet)),
                     List.of(
-                        VISITORS + " clients that log in", // each logs in repeatedly
+                        LOGIN_CLIENTS + " clients that log in", // each logs in repeatedly
                         spread(logIns),
                         spread(busy50),
                         spread(busy))),
@@ -172,9 +174,10 @@ final class ApiLoad {
     return Table.spread(Spread.of(values));
   }
 
-  private LoadReport flow(RunningBroker running, String name)
+  private LoadReport measureLatency(RunningBroker running, String name)
       throws IOException, InterruptedException {
-    Generator generator = bench.generator(asked.seconds(), asked.warmSeconds(), Pinning.NONE);
+    Generator generator =
+        bench.generator(arguments.seconds(), arguments.warmSeconds(), Pinning.NONE);
     Scenario scenario = Scenario.choose(List.of("lat2k-q1")).getFirst();
     Outcome outcome = generator.run(scenario, running, directory.resolve(name + ".load"));
     return switch (outcome) {
@@ -188,7 +191,7 @@ final class ApiLoad {
     var stop = new AtomicBoolean();
     var problem = new AtomicReference<@Nullable IOException>();
     try (ExecutorService visitors = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (int i = 0; i < VISITORS; i++) {
+      for (int i = 0; i < LOGIN_CLIENTS; i++) {
         int number = i;
         visitors.execute(
             () -> {
@@ -203,7 +206,7 @@ final class ApiLoad {
             });
       }
       try {
-        return flow(running, name);
+        return measureLatency(running, name);
       } finally {
         stop.set(true);
         visitors.shutdown();

@@ -72,12 +72,12 @@ record Bench(Path root, Children children) {
       case "relais-rules" -> new Relais(name, launcher(), RULES, "");
       case WITHOUT_CACHE -> new Relais(name, launcher(), List.of(), "-XX:AOTMode=off");
       case "mosquitto" -> new Mosquitto(onPath("mosquitto"), Mosquitto.IN_MEMORY);
-      case "hivemq" -> new HiveMq(java(), fetched(name), "in-memory");
-      case "moquette" -> new Moquette(java(), fetched(name));
+      case "hivemq" -> new HiveMq(java(), peerDirectory(name), "in-memory");
+      case "moquette" -> new Moquette(java(), peerDirectory(name));
       case "nats" -> new Nats(onPath("nats-server"));
       case "floor" -> new Floor(java(), root.resolve("testing/benchmarks/target/floor"));
       default ->
-          throw new UsageError(
+          throw new UsageException(
               "--brokers: no broker is called '%s'; there are %s"
                   .formatted(name, String.join(", ", SIDE_BY_SIDE)));
     };
@@ -103,11 +103,11 @@ record Bench(Path root, Children children) {
               "65535 (max_inflight_messages; usually 20)");
       case "hivemq" ->
           new Storing(
-              new HiveMq(java(), fetched(name), "file"),
+              new HiveMq(java(), peerDirectory(name), "file"),
               "written before the acknowledgement, synced some time after",
               "50, which no setting raises");
       default ->
-          throw new UsageError(
+          throw new UsageException(
               "--brokers: no broker that stores is called '%s'; there are relais, mosquitto, hivemq"
                   .formatted(name));
     };
@@ -129,7 +129,7 @@ record Bench(Path root, Children children) {
     Path certificate = folder.resolve("crt");
     Path key = folder.resolve("key");
     if (!Files.exists(certificate)) {
-      tool(
+      runTool(
           folder,
           "openssl req -x509 -newkey rsa:2048 -nodes -days 3650 -subj /CN=localhost -keyout key -out crt");
     }
@@ -141,7 +141,7 @@ record Bench(Path root, Children children) {
         List.of("certfile " + certificate, "keyfile " + key));
   }
 
-  void tool(Path folder, String command) throws IOException, InterruptedException {
+  void runTool(Path folder, String command) throws IOException, InterruptedException {
     Path log = folder.resolve("tools.log");
     var builder = new ProcessBuilder(Scenario.words(command)).directory(folder.toFile());
     Process process =
@@ -173,10 +173,10 @@ record Bench(Path root, Children children) {
 
   /// Returns the directory in which `load/peers/prepare.sh` put a peer broker that it fetched from
   /// Maven Central.
-  private Path fetched(String peer) {
+  private Path peerDirectory(String peer) {
     Path classes = root.resolve("testing/benchmarks/target/peers").resolve(peer);
     if (!Files.isReadable(classes.resolve("classpath"))) {
-      throw new UsageError(
+      throw new UsageException(
           "%s is missing: %s could not be fetched from Maven Central or compiled (see %s); with a network it is fetched at the next start, and --brokers leaves it out"
               .formatted(
                   classes.resolve("classpath"),
@@ -186,7 +186,7 @@ record Bench(Path root, Children children) {
     return classes;
   }
 
-  static Existing standing(String address, OptionalLong pid) {
+  static Existing existingBroker(String address, OptionalLong pid) {
     int colon = address.lastIndexOf(':');
     try {
       InetAddress host = InetAddress.getByName(colon < 1 ? "" : address.substring(0, colon));
@@ -195,10 +195,10 @@ record Bench(Path root, Children children) {
         return new Existing("against", host.getHostAddress(), port, pid);
       }
     } catch (UnknownHostException | NumberFormatException invalid) {
-      throw new UsageError(
+      throw new UsageException(
           "--against needs HOST:PORT, not '" + address + "': " + invalid.getMessage());
     }
-    throw new UsageError(
+    throw new UsageException(
         "--against needs HOST:PORT on this machine's IPv4 loopback, such as 127.0.0.1:1883, not '"
             + address
             + "': the load stays on this machine");
@@ -228,7 +228,8 @@ record Bench(Path root, Children children) {
   private Path launcher() {
     Path launcher = root.resolve("relais");
     if (!Files.isExecutable(launcher)) {
-      throw new UsageError(launcher + " is missing or not executable; --brokers leaves relais out");
+      throw new UsageException(
+          launcher + " is missing or not executable; --brokers leaves relais out");
     }
     return launcher;
   }
@@ -243,7 +244,7 @@ record Bench(Path root, Children children) {
         .map(Path::toString)
         .orElseThrow(
             () ->
-                new UsageError(
+                new UsageException(
                     name
                         + " is in none of "
                         + places

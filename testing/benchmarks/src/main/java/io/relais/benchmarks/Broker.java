@@ -447,7 +447,7 @@ sealed interface Broker {
           }
         }
       }
-      throw new UsageError(
+      throw new UsageException(
           "rabbitmq-server 4 is not on PATH: run 'micromamba create -y -p DIR --override-channels -c conda-forge rabbitmq-server=4', and put DIR/bin first on PATH");
     }
 

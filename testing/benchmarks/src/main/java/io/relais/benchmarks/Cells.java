@@ -111,7 +111,7 @@ final class Cells {
               Table.figure(
                   (clientsPerCell * SESSION_BYTES + clientsPerCell / (NODES - 1) * connectionBytes)
                       / GIB),
-              ofLog(clientsPerCell / options.reportSeconds() * options.backEnds()),
+              percentOfLogRate(clientsPerCell / options.reportSeconds() * options.backEnds()),
               whole(clientsPerCell / NODES / CLUSTER_CONNECT_RATE),
               Table.figure(clientsPerCell / NODES / Cost.LOGIN_RATE.value() / 3600)));
     }
@@ -256,7 +256,7 @@ final class Cells {
         whole(traffic.crossingPerSecond() * MESSAGE_BYTES * 8 / 1e6),
         Table.figure(link),
         link == 0 ? "-" : whole(QUEUE_MESSAGES / link),
-        ofLog(traffic.busiestCellPerSecond()));
+        percentOfLogRate(traffic.busiestCellPerSecond()));
   }
 
   private void toBackEnds(CellTraffic traffic) {
@@ -362,7 +362,7 @@ final class Cells {
     return seconds.isPresent() ? whole(seconds.getAsInt()) : "over " + whole(Storm.SECONDS_MAX);
   }
 
-  private static String ofLog(double entriesPerSecond) {
+  private static String percentOfLogRate(double entriesPerSecond) {
     return whole(100 * entriesPerSecond / Cost.LOG_RATE.value()) + "%";
   }
 

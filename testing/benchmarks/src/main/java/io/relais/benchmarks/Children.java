@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 ///
 /// Owner: any thread. The object's own lock guards its state.
 final class Children {
-  private static final Duration TO_DIE = Duration.ofSeconds(5);
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(5);
 
   private final Set<Process> alive = new LinkedHashSet<>();
   private final Set<Path> stores = new LinkedHashSet<>();
@@ -30,7 +30,7 @@ final class Children {
 
   synchronized Process start(ProcessBuilder builder) throws IOException {
     if (ending) {
-      throw new InterruptedRun();
+      throw new RunInterruptedException();
     }
     Process process = builder.start();
     alive.add(process);
@@ -64,7 +64,7 @@ final class Children {
     descendants.forEach(ProcessHandle::destroyForcibly);
     if (!exited) {
       process.destroyForcibly();
-      process.waitFor(TO_DIE.toMillis(), TimeUnit.MILLISECONDS);
+      process.waitFor(EXIT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
     synchronized (this) {
       alive.remove(process);
@@ -83,7 +83,7 @@ final class Children {
     left.forEach(Process::destroy);
     for (Process process : left) {
       try {
-        end(process, TO_DIE);
+        end(process, EXIT_TIMEOUT);
       } catch (InterruptedException interrupted) {
         process.destroyForcibly();
         Thread.currentThread().interrupt();
@@ -99,8 +99,8 @@ final class Children {
   }
 
   /// Thrown when the run is shutting down, so that no more processes are started.
-  static final class InterruptedRun extends RuntimeException {
-    InterruptedRun() {
+  static final class RunInterruptedException extends RuntimeException {
+    RunInterruptedException() {
       super("the run is ending");
     }
   }

@@ -107,9 +107,9 @@ final class Clustered {
 
   private void measureStored(int seconds) throws IOException, InterruptedException {
     for (Load load : LOADS) {
-      System.out.println(under(load, seconds));
+      System.out.println(measureLoad(load, seconds));
     }
-    System.out.println(under(OFFLINE, seconds));
+    System.out.println(measureLoad(OFFLINE, seconds));
   }
 
   private void measureBetweenNodes(int seconds) throws IOException, InterruptedException {
@@ -199,7 +199,7 @@ final class Clustered {
             .callTable("with %,d sessions stored".formatted(STORED_SESSIONS), STORED_SESSIONS));
   }
 
-  private String under(Load load, int seconds) throws IOException, InterruptedException {
+  private String measureLoad(Load load, int seconds) throws IOException, InterruptedException {
     String time = load == OFFLINE ? "" : " -t %d -W %d".formatted(seconds, WARM_SECONDS);
     LoadReport report = nodes.load(0, load.options + " -q 1 -V 5 -k 0" + time);
     String acks = load == OFFLINE ? "enqueue_ack_" : "ack_";
@@ -221,7 +221,7 @@ final class Clustered {
       Crowd.connect(out, "pulse", null, null, false);
       socket.getOutputStream().write(out.toByteArray());
       var in = new DataInputStream(socket.getInputStream());
-      Crowd.answer(in, 0x20, 1, "pulse");
+      Crowd.expectResponse(in, 0x20, 1, "pulse");
       pulse(socket, in);
       nodes.get(node).kill();
       long killed = System.nanoTime();
@@ -239,7 +239,7 @@ final class Clustered {
   private static void pulse(Socket socket, DataInputStream in) throws IOException {
     var packet = new ByteArrayOutputStream();
     packet.writeBytes(new byte[] {0x33, 11}); // QoS 1, retained
-    Crowd.text(packet, "pulse");
+    Crowd.writeString(packet, "pulse");
     packet.writeBytes(new byte[] {0, 1, 0, 'x'}); // packet id, no properties
     socket.getOutputStream().write(packet.toByteArray());
     if (in.read() != 0x40) {

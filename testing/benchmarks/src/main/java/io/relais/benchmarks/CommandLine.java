@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 
 /// Parses the options of a benchmark. The benchmark reads each option that it supports, and then
 /// calls [#rejectUnknown] or [#operands]. If an option is repeated, its last value applies. Invalid
-/// input causes a [UsageError] that names the option. [Program] handles `--help` and `--save`.
+/// input causes a [UsageException] that names the option. [Program] handles `--help` and `--save`.
 ///
 /// This class replaces a library because `load/prepare.sh` compiles most benchmarks without Maven.
 ///
@@ -44,7 +44,7 @@ final class CommandLine {
     Optional<String> value = Optional.empty();
     for (int position : positionsOf(option)) {
       if (position + 1 == words.size() || words.get(position + 1).startsWith("--")) {
-        throw new UsageError(option + " needs a value; --help describes it");
+        throw new UsageException(option + " needs a value; --help describes it");
       }
       consumed.set(position, position + 2);
       value = Optional.of(words.get(position + 1));
@@ -64,7 +64,7 @@ final class CommandLine {
   int integer(String option, int defaultValue, int min, int max) {
     double number = decimal(option, defaultValue, min, max);
     if (number != Math.rint(number)) {
-      throw new UsageError("%s needs a whole number, not %s".formatted(option, number));
+      throw new UsageException("%s needs a whole number, not %s".formatted(option, number));
     }
     return (int) number;
   }
@@ -78,11 +78,11 @@ final class CommandLine {
     try {
       number = Double.parseDouble(value);
     } catch (NumberFormatException notANumber) {
-      throw new UsageError("%s needs a number, not '%s'".formatted(option, value));
+      throw new UsageException("%s needs a number, not '%s'".formatted(option, value));
     }
     if (!(number >= min && number <= max)) {
       NumberFormat plain = NumberFormat.getInstance(Locale.ROOT);
-      throw new UsageError(
+      throw new UsageException(
           "%s must be between %s and %s, not %s"
               .formatted(option, plain.format(min), plain.format(max), value));
     }
@@ -101,7 +101,7 @@ final class CommandLine {
             .filter(name -> !name.isEmpty())
             .toList();
     if (names.isEmpty()) {
-      throw new UsageError("%s needs at least one name, not '%s'".formatted(option, value));
+      throw new UsageException("%s needs at least one name, not '%s'".formatted(option, value));
     }
     return names;
   }
@@ -118,7 +118,7 @@ final class CommandLine {
 
   static void requireKnown(String option, List<String> names, List<String> known) {
     if (!known.containsAll(names)) {
-      throw new UsageError(
+      throw new UsageException(
           "%s needs some of %s, not '%s'"
               .formatted(option, String.join(",", known), String.join(",", names)));
     }
@@ -128,8 +128,8 @@ final class CommandLine {
   static <T> T resolve(String option, Supplier<T> lookup) {
     try {
       return lookup.get();
-    } catch (UsageError invalid) {
-      throw new UsageError(option + ": " + invalid.getMessage());
+    } catch (UsageException invalid) {
+      throw new UsageException(option + ": " + invalid.getMessage());
     }
   }
 
@@ -146,7 +146,7 @@ final class CommandLine {
             .toList();
     for (int i = 0; i < operands.size(); i++) {
       if (i >= maxCount || operands.get(i).startsWith("-")) {
-        throw new UsageError("unknown option '" + operands.get(i) + "'; --help lists them");
+        throw new UsageException("unknown option '" + operands.get(i) + "'; --help lists them");
       }
     }
     return operands;

@@ -67,7 +67,7 @@ final class Comparison {
             System.err.println(failures.getLast());
           }
           if (bench.children().isEnding()) {
-            throw new Children.InterruptedRun();
+            throw new Children.RunInterruptedException();
           }
         }
       }

@@ -89,15 +89,15 @@ final class Crowd implements AutoCloseable {
       var out = new ByteArrayOutputStream();
       connect(out, clientId(number), null, null, true);
       out.writeBytes(new byte[] {(byte) 0x82, 0, 0, 1, 0}); // SUBSCRIBE, packet id 1
-      text(out, "plant/" + number % 100 + "/" + clientId(number) + "/set");
+      writeString(out, "plant/" + number % 100 + "/" + clientId(number) + "/set");
       out.write(1); // QoS
       byte[] packets = out.toByteArray();
       int subscribe = 2 + packets[1];
       packets[subscribe + 1] = (byte) (packets.length - subscribe - 2);
       socket.getOutputStream().write(packets);
       var in = new DataInputStream(socket.getInputStream());
-      answer(in, 0x20, 1, clientId(number));
-      answer(in, 0x90, 3, clientId(number));
+      expectResponse(in, 0x20, 1, clientId(number));
+      expectResponse(in, 0x90, 3, clientId(number));
       return socket;
     } catch (IOException e) {
       socket.close();
@@ -112,7 +112,7 @@ final class Crowd implements AutoCloseable {
       var out = new ByteArrayOutputStream();
       connect(out, "visitor-" + number, username, password, false);
       socket.getOutputStream().write(out.toByteArray());
-      answer(new DataInputStream(socket.getInputStream()), 0x20, 1, username);
+      expectResponse(new DataInputStream(socket.getInputStream()), 0x20, 1, username);
     }
   }
 
@@ -132,23 +132,23 @@ final class Crowd implements AutoCloseable {
       @Nullable String password,
       boolean persistent) {
     var body = new ByteArrayOutputStream();
-    text(body, "MQTT");
+    writeString(body, "MQTT");
     body.write(5);
     body.write((username == null ? 0 : 0xC0) | (persistent ? 0 : 2));
     body.writeBytes(new byte[] {0, 0}); // keep alive
     body.writeBytes(
         persistent ? new byte[] {5, 0x11, 0x7F, -1, -1, -1} : new byte[] {0}); // session expiry
-    text(body, clientId);
+    writeString(body, clientId);
     if (username != null && password != null) {
-      text(body, username);
-      text(body, password);
+      writeString(body, username);
+      writeString(body, password);
     }
     out.write(0x10);
     out.write(body.size()); // the remaining length is below 128, so it fits in one byte
     out.writeBytes(body.toByteArray());
   }
 
-  static void text(ByteArrayOutputStream out, String text) {
+  static void writeString(ByteArrayOutputStream out, String text) {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     out.write(bytes.length >> 8);
     out.write(bytes.length);
@@ -158,7 +158,7 @@ final class Crowd implements AutoCloseable {
   /// Reads a response packet, and throws unless it has the given type and reports success.
   ///
   /// @param reasonAt the offset of the reason code from the end of the fixed header
-  static void answer(DataInputStream in, int type, int reasonAt, String clientName)
+  static void expectResponse(DataInputStream in, int type, int reasonAt, String clientName)
       throws IOException {
     int first = in.read();
     if (first < 0) {

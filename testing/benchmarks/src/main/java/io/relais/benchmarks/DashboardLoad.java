@@ -60,7 +60,7 @@ final class DashboardLoad {
 
   private static final int PER_SECOND = 1_000;
   private static final int TOPICS = 100;
-  private static final Duration TO_SETTLE = Duration.ofSeconds(30);
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(30);
 
   private static final int SCROLLED = 2_000;
   private static final Duration REFRESHES = Duration.ofSeconds(12); // long enough for two refreshes
@@ -77,7 +77,8 @@ final class DashboardLoad {
           return part;
         }
       }
-      throw new UsageError("--only knows paint, overview, topics and clients, not '" + word + "'");
+      throw new UsageException(
+          "--only knows paint, overview, topics and clients, not '" + word + "'");
     }
   }
 
@@ -103,13 +104,13 @@ final class DashboardLoad {
   }
 
   private final Bench bench;
-  private final Asked asked;
+  private final Asked options;
   private final Browser browser;
   private final Path directory;
 
   private DashboardLoad(Bench bench, Asked options, Browser browser) throws IOException {
     this.bench = bench;
-    this.asked = options;
+    this.options = options;
     this.browser = browser;
     this.directory = bench.newRunDirectory();
   }
@@ -142,7 +143,7 @@ final class DashboardLoad {
             .findFirst()
             .orElseThrow(
                 () ->
-                    new UsageError(
+                    new UsageException(
                         "there is no Chromium: "
                             + CHROMIUM
                             + "; install one (Debian: apt-get install chromium)"));
@@ -164,7 +165,7 @@ final class DashboardLoad {
     Relais relais = (Relais) bench.broker("relais");
     String version = bench.version(relais);
     Machine machine = Machine.here(bench.root(), bench.children());
-    if (asked.parts().contains(Part.PAINT)) {
+    if (options.parts().contains(Part.PAINT)) {
       try (RunningBroker running = start(relais, "paint")) {
         paint(running, null, "as it is");
         paint(
@@ -174,10 +175,10 @@ final class DashboardLoad {
                 .formatted(SLOWED.processor(), SLOWED.megabits(), SLOWED.latencyMillis()));
       }
     }
-    if (asked.parts().contains(Part.OVERVIEW)) {
+    if (options.parts().contains(Part.OVERVIEW)) {
       memory(relais, "the overview", "/", FIGURES);
     }
-    if (asked.parts().contains(Part.TOPICS)) {
+    if (options.parts().contains(Part.TOPICS)) {
       String chosen = URLEncoder.encode(Plant.topic(TOPICS / 2), StandardCharsets.UTF_8);
       memory(
           relais,
@@ -185,12 +186,12 @@ final class DashboardLoad {
           "/topics?filter=%23&topic=" + chosen,
           "canvas");
     }
-    if (asked.parts().contains(Part.CLIENTS)) {
+    if (options.parts().contains(Part.CLIENTS)) {
       try (RunningBroker running = start(relais, "clients")) {
         clients(running);
       }
     }
-    tell(
+    print(
         "\nrelais: %s\nChromium %s, headless\n%sLoad at the end: %s"
             .formatted(
                 version,
@@ -200,7 +201,7 @@ final class DashboardLoad {
     return 0;
   }
 
-  private static void tell(String line) {
+  private static void print(String line) {
     System.out.println(line);
   }
 
@@ -227,13 +228,14 @@ final class DashboardLoad {
   // ---- paint
 
   /// The measurements of one page, with one entry per round.
-  private record Seen(
+  private record PageMeasurements(
       List<Double> paintMillis,
       List<Double> drawnMillis,
       List<Tab.Fetched> fetched,
       Set<String> of) {
-    static Seen nothing() {
-      return new Seen(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new TreeSet<>());
+    static PageMeasurements nothing() {
+      return new PageMeasurements(
+          new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new TreeSet<>());
     }
 
     void add(Tab.Paint paint) {
@@ -255,13 +257,13 @@ final class DashboardLoad {
 
   private void paint(RunningBroker running, Tab.@Nullable Slowed slowed, String conditions)
       throws IOException {
-    Seen signIn = Seen.nothing();
-    Seen behind = Seen.nothing();
-    Seen overview = Seen.nothing();
-    Seen again = Seen.nothing();
-    Seen every = Seen.nothing();
+    PageMeasurements signIn = PageMeasurements.nothing();
+    PageMeasurements behind = PageMeasurements.nothing();
+    PageMeasurements overview = PageMeasurements.nothing();
+    PageMeasurements again = PageMeasurements.nothing();
+    PageMeasurements every = PageMeasurements.nothing();
     int pages = 0;
-    for (int round = 1; round <= asked.rounds(); round++) {
+    for (int round = 1; round <= options.rounds(); round++) {
       System.err.printf("%s: round %d%n", conditions, round);
       String session;
       try (Tab tab = Tab.of(browser, base(running), null, slowed).load("/")) {
@@ -280,11 +282,11 @@ final class DashboardLoad {
         if (slowed == null && round == 1) { // the byte counts are the same in every round
           List<String> navigation = tab.navigation();
           for (String path : navigation) {
-            tab.turn(path);
+            tab.navigate(path);
           }
           pages = navigation.size();
           every.fetched().add(tab.fetched());
-          tab.turn("/");
+          tab.navigate("/");
         }
         Tab.Fetched before = tab.fetched();
         tab.reload();
@@ -300,10 +302,10 @@ final class DashboardLoad {
     if (!every.fetched().isEmpty()) {
       rows.add(every.row("all %d pages of the navigation, once".formatted(pages)));
     }
-    tell(
+    print(
         "\nA fresh profile, %s; %d rounds: median (lowest-highest)"
-            .formatted(conditions, asked.rounds()));
-    tell(
+            .formatted(conditions, options.rounds()));
+    print(
         new Table(
                 List.of(
                     "page",
@@ -361,8 +363,8 @@ final class DashboardLoad {
       long since = System.nanoTime();
       long streamed = tab.streamBytes();
       long sent = plant.sent();
-      for (int at = 0; at <= asked.minutes(); at++) {
-        tab.watch(at == 0 ? TO_SETTLE : Duration.ofMinutes(1));
+      for (int at = 0; at <= options.minutes(); at++) {
+        tab.watch(at == 0 ? SETTLE_TIME : Duration.ofMinutes(1));
         double seconds = (System.nanoTime() - since) / 1e9;
         Tab.LongTasks tasks = tab.longTasks();
         double streamedKiB = (tab.streamBytes() - streamed) / 1024.0 / seconds;
@@ -384,8 +386,8 @@ final class DashboardLoad {
       }
       notices = tab.find("main .notice").allInnerTexts();
     }
-    tell("\n%s, beside %,d messages a second on %d topics".formatted(title, PER_SECOND, TOPICS));
-    tell(
+    print("\n%s, beside %,d messages a second on %d topics".formatted(title, PER_SECOND, TOPICS));
+    print(
         new Table(
                 List.of(
                     "minute",
@@ -402,14 +404,14 @@ final class DashboardLoad {
                 0)
             .text()
             .stripTrailing());
-    tell(
+    print(
         "growth: %.0f KiB a minute, in the second half %.0f; DOM nodes %.1f, in the second half %.1f"
             .formatted(
                 perMinute(samples, 0, Tab.Held::heapBytes) / 1024,
                 perMinute(samples, samples.size() / 2, Tab.Held::heapBytes) / 1024,
                 perMinute(samples, 0, Tab.Held::nodes),
                 perMinute(samples, samples.size() / 2, Tab.Held::nodes)));
-    notices.forEach(notice -> tell("the page says: " + notice.replaceAll("\\s+", " ").strip()));
+    notices.forEach(notice -> print("the page says: " + notice.replaceAll("\\s+", " ").strip()));
   }
 
   /// Returns the slope of the least-squares line through the samples from index `from` on, or 0 if
@@ -437,10 +439,10 @@ final class DashboardLoad {
     String session = session(running);
     try (Crowd crowd = new Crowd(running)) {
       long startNanos = System.nanoTime();
-      crowd.store(asked.sessions());
+      crowd.store(options.sessions());
       System.err.printf(
           "%d sessions stored in %.0f s%n",
-          asked.sessions(), (System.nanoTime() - startNanos) / 1e9);
+          options.sessions(), (System.nanoTime() - startNanos) / 1e9);
     }
     List<Double> first = new ArrayList<>();
     List<Double> second = new ArrayList<>();
@@ -450,15 +452,15 @@ final class DashboardLoad {
     List<Double> longest = new ArrayList<>();
     List<Double> refreshing = new ArrayList<>();
     List<Double> found = new ArrayList<>();
-    for (int round = 1; round <= asked.rounds(); round++) {
+    for (int round = 1; round <= options.rounds(); round++) {
       System.err.printf("the page of clients: round %d%n", round);
       try (Tab tab = Tab.of(browser, base(running), session, null).load("/")) {
-        first.add(tab.turn("/clients", ROW));
-        tab.turn("/");
-        second.add(tab.turn("/clients", ROW));
+        first.add(tab.navigate("/clients", ROW));
+        tab.navigate("/");
+        second.add(tab.navigate("/clients", ROW));
         tab.longTasks();
         double busy = tab.busySeconds();
-        List<Double> pages = tab.all(SCROLL, Math.min(SCROLLED, asked.sessions()));
+        List<Double> pages = tab.all(SCROLL, Math.min(SCROLLED, options.sessions()));
         Spread spread = Spread.of(pages).orElseThrow();
         further.add(spread.median());
         slowest.add(spread.max());
@@ -466,14 +468,14 @@ final class DashboardLoad {
         longest.add(tab.longTasks().longestMillis());
         tab.watch(REFRESHES);
         refreshing.add(tab.longTasks().longestMillis());
-        int someone = asked.sessions() / (asked.rounds() + 1) * round;
+        int someone = options.sessions() / (options.rounds() + 1) * round;
         found.add(tab.millis(SEARCH, Crowd.clientId(someone)));
       }
     }
-    tell(
+    print(
         "\nThe page of clients beside %,d stored sessions, milliseconds; %d rounds: median (lowest-highest)"
-            .formatted(asked.sessions(), asked.rounds()));
-    tell(
+            .formatted(options.sessions(), options.rounds()));
+    print(
         new Table(
                 List.of("from", "ms"),
                 List.of(

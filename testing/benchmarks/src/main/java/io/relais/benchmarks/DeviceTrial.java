@@ -19,10 +19,10 @@ import java.util.function.Consumer;
 ///   burst per second
 record DeviceTrial(Bench bench, List<DeviceLoad> loads, boolean isWarm, int seconds)
     implements Trial {
-  static final int USUAL_SECONDS = 8;
+  static final int DEFAULT_SECONDS = 8;
 
   private static final List<String> STATES = List.of("cold", "warm");
-  private static final String USUAL_LOADS = "pairs-1k,fanout-1k,shared-1k";
+  private static final String DEFAULT_LOADS = "pairs-1k,fanout-1k,shared-1k";
   private static final int WARM_UP_SECONDS = 40;
 
   // How long a load runs before it is measured.
@@ -40,7 +40,7 @@ record DeviceTrial(Bench bench, List<DeviceLoad> loads, boolean isWarm, int seco
         --seconds N    measured time of each load (default 8)
         --save         also writes the output to testing/benchmarks/results/devices.txt
       """
-          .formatted(USUAL_LOADS);
+          .formatted(DEFAULT_LOADS);
 
   public static void main(String[] args) throws InterruptedException {
     Program.run("testing/benchmarks/devices", USAGE, args, DeviceTrial::besideMosquitto);
@@ -49,10 +49,10 @@ record DeviceTrial(Bench bench, List<DeviceLoad> loads, boolean isWarm, int seco
   private static int besideMosquitto(Path root, List<String> words, Children children)
       throws IOException, InterruptedException {
     var line = new CommandLine(words);
-    String loads = line.string("--loads").orElse(USUAL_LOADS);
+    String loads = line.string("--loads").orElse(DEFAULT_LOADS);
     List<String> states = line.someOf("--states", STATES, STATES);
     int rounds = line.integer("--rounds", 5, 1, 100);
-    int seconds = line.integer("--seconds", USUAL_SECONDS, 1, 600);
+    int seconds = line.integer("--seconds", DEFAULT_SECONDS, 1, 600);
     line.rejectUnknown();
     var bench = new Bench(root, children);
     Map<String, Trial> trials = plan(bench, DeviceLoad.choose("--loads", loads), states, seconds);

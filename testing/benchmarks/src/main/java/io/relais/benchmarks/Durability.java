@@ -26,7 +26,7 @@ import java.util.OptionalDouble;
 /// Owner: the main thread. Limits: half an hour for each run of the load generator, ten minutes for
 /// each broker start, five minutes for each stop.
 final class Durability {
-  private static final Duration SPARE = Duration.ofMinutes(30);
+  private static final Duration EXTRA_TIME = Duration.ofMinutes(30);
   private static final int SYNCS = 200;
 
   private static final String USAGE =
@@ -50,7 +50,7 @@ final class Durability {
       """;
 
   /// The command-line options.
-  private record Asked(
+  private record Arguments(
       int rounds,
       List<String> scenarios,
       List<String> brokers,
@@ -58,11 +58,11 @@ final class Durability {
       double seconds,
       double warmSeconds,
       boolean pin) {
-    static Asked parse(List<String> words) {
-      return CommandLine.parse(words, Asked::read);
+    static Arguments parse(List<String> words) {
+      return CommandLine.parse(words, Arguments::read);
     }
 
-    private static Asked read(CommandLine line) {
+    private static Arguments read(CommandLine line) {
       DurableLoad size = line.flag("--quick") ? DurableLoad.QUICK : DurableLoad.WHOLE;
       var load =
           new DurableLoad(
@@ -72,7 +72,7 @@ final class Durability {
               size.sessions(),
               size.retained(),
               size.head());
-      return new Asked(
+      return new Arguments(
           line.integer("--rounds", 3, 1, 100),
           line.list("--scenarios", List.of("usual")),
           line.list("--brokers", List.of("relais", "mosquitto", "hivemq")),
@@ -84,19 +84,20 @@ final class Durability {
   }
 
   private final Bench bench;
-  private final Asked asked;
+  private final Arguments arguments;
   private final List<Storing> brokers;
   private final Pinning pinning;
   private final Generator generator;
   private final List<Run> runs = new ArrayList<>();
 
-  private Durability(Bench bench, Asked arguments) {
+  private Durability(Bench bench, Arguments arguments) {
     this.bench = bench;
-    this.asked = arguments;
+    this.arguments = arguments;
     this.brokers = arguments.brokers().stream().map(bench::storing).toList();
     this.pinning =
         arguments.pin() ? Pinning.halves(Runtime.getRuntime().availableProcessors()) : Pinning.NONE;
-    this.generator = bench.generator(arguments.seconds(), arguments.warmSeconds(), SPARE, pinning);
+    this.generator =
+        bench.generator(arguments.seconds(), arguments.warmSeconds(), EXTRA_TIME, pinning);
   }
 
   public static void main(String[] args) throws InterruptedException {
@@ -105,14 +106,16 @@ final class Durability {
         USAGE,
         args,
         (root, options, children) ->
-            new Durability(new Bench(root, children), Asked.parse(options)).measure());
+            new Durability(new Bench(root, children), Arguments.parse(options)).measure());
   }
 
   private int measure() throws IOException, InterruptedException {
     List<Scenario> scenarios =
         CommandLine.resolve(
             "--scenarios",
-            () -> Scenario.choose(asked.scenarios(), asked.load().scenarios(), DurableLoad.USUAL));
+            () ->
+                Scenario.choose(
+                    arguments.scenarios(), arguments.load().scenarios(), DurableLoad.USUAL));
     Map<String, String> versions = new LinkedHashMap<>();
     for (Storing broker : brokers) {
       versions.put(broker.broker().name(), bench.version(broker.broker()));
@@ -131,7 +134,7 @@ final class Durability {
       measureStarts(directory);
     }
     if (has(DurableLoad.HEAD, scenarios)) {
-      measure(DurableLoad.HEAD, asked.load().heads(), directory);
+      measure(DurableLoad.HEAD, arguments.load().heads(), directory);
     }
 
     List<Scenario> measured = runs.stream().map(Run::scenario).distinct().toList();
@@ -171,7 +174,7 @@ final class Durability {
   /// Runs all `scenarios` in sequence against one broker process, for each broker and round.
   private void measure(String name, List<Scenario> scenarios, Path directory)
       throws InterruptedException {
-    for (int round = 1; round <= asked.rounds(); round++) {
+    for (int round = 1; round <= arguments.rounds(); round++) {
       for (Storing broker : brokers) {
         String brokerName = broker.broker().name();
         Path brokerDirectory = directory.resolve("%s-%d-%s".formatted(name, round, brokerName));
@@ -204,9 +207,9 @@ final class Durability {
   /// it from what is left. Then starts the broker once per round after a clean stop. A store that
   /// did not survive the kill is rebuilt.
   private void measureStarts(Path directory) throws IOException, InterruptedException {
-    Scenario build = asked.load().build();
-    Scenario killed = asked.load().afterKill();
-    Scenario stopped = asked.load().afterStop();
+    Scenario build = arguments.load().build();
+    Scenario killed = arguments.load().afterKill();
+    Scenario stopped = arguments.load().afterStop();
     List<Storing> built = new ArrayList<>();
     try {
       for (Storing broker : brokers) {
@@ -222,7 +225,7 @@ final class Durability {
           built.add(broker);
         }
       }
-      for (int round = 1; round <= asked.rounds(); round++) {
+      for (int round = 1; round <= arguments.rounds(); round++) {
         for (Storing broker : built) {
           start(stopped, broker, storeOf(broker, directory), round, false);
         }
@@ -268,7 +271,7 @@ final class Durability {
             "--dir",
             brokerDirectory.resolve("data").toString(),
             "--since",
-            Long.toString(running.begun())));
+            Long.toString(running.startNanos())));
     Scenario here =
         new Scenario(
             scenario.name(),
@@ -290,7 +293,7 @@ final class Durability {
 
   private void add(Run run) {
     if (bench.children().isEnding()) {
-      throw new Children.InterruptedRun();
+      throw new Children.RunInterruptedException();
     }
     runs.add(run);
     String summary =
@@ -334,10 +337,10 @@ final class Durability {
     text.append(
         "%d rounds, timed ones of %s s after %s s%s; medians, in brackets from lowest to highest%n"
             .formatted(
-                asked.rounds(),
-                asked.seconds(),
-                asked.warmSeconds(),
-                asked.pin() ? ", pinned" : ""));
+                arguments.rounds(),
+                arguments.seconds(),
+                arguments.warmSeconds(),
+                arguments.pin() ? ", pinned" : ""));
     return text.toString();
   }
 }

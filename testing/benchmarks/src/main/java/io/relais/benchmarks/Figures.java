@@ -65,7 +65,7 @@ final class Figures {
     for (Launched broker : brokers) {
       System.err.println("measuring " + broker.name());
       String millis = Table.spread(startMillis(broker, starts, directory));
-      Held held = hold(broker, directory);
+      MemoryFigures held = hold(broker, directory);
       rows.add(
           List.of(
               broker.name(),
@@ -90,7 +90,7 @@ final class Figures {
   private static void requireOpenFiles() {
     long soft = Machine.openFilesMax();
     if (soft < CONNECTIONS + OTHER_FILES) {
-      throw new UsageError(
+      throw new UsageException(
           "%d connections need as many open files, but only %s are allowed: ulimit -n %d"
               .formatted(CONNECTIONS, soft, CONNECTIONS + OTHER_FILES));
     }
@@ -111,9 +111,10 @@ final class Figures {
 
   /// The memory figures of one broker process. The strings are `FAILED` if the connections could
   /// not be opened.
-  private record Held(double idleMiB, String perConnection, String connectionsPerSecond) {}
+  private record MemoryFigures(double idleMiB, String perConnection, String connectionsPerSecond) {}
 
-  private Held hold(Launched broker, Path directory) throws IOException, InterruptedException {
+  private MemoryFigures hold(Launched broker, Path directory)
+      throws IOException, InterruptedException {
     Generator generator = bench.generator(0, 0, Pinning.NONE);
     Path brokerDirectory = directory.resolve(broker.name() + "-idle");
     try (RunningBroker running =
@@ -138,13 +139,13 @@ final class Figures {
               directory.resolve(broker.name() + "-connections"));
       return switch (outcome) {
         case Outcome.Measured measured ->
-            new Held(
+            new MemoryFigures(
                 idleMiB,
                 Table.figure(measured.report().number("rss_bytes_per_conn")),
                 Table.figure(measured.report().number("conn_per_s")));
         case Outcome.Failed failed -> {
           System.err.println(broker.name() + " with connections: " + failed.reason());
-          yield new Held(idleMiB, "FAILED", "FAILED");
+          yield new MemoryFigures(idleMiB, "FAILED", "FAILED");
         }
       };
     }

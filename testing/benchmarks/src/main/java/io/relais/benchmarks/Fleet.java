@@ -130,7 +130,7 @@ final class Fleet {
       Files.write(
           users,
           IntStream.range(0, devices).mapToObj(i -> "device-" + i + ":password-" + i).toList());
-      bench.tool(folder, "mosquitto_passwd -U users");
+      bench.runTool(folder, "mosquitto_passwd -U users");
     }
     return listening.with(
         List.of("authentication.password-file=" + users), List.of("password_file " + users));

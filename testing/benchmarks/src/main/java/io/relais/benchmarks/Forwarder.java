@@ -63,8 +63,8 @@ final class Forwarder {
                 1 << 16));
     Crowd.connect(out, "forwarder", null, null, false);
     out.writeBytes(new byte[] {(byte) 0x82, 7, 0, 1, 0, 0, 1, '#', 1}); // SUBSCRIBE with QoS 1
-    Crowd.answer(in, 0x20, 1, "forwarder");
-    Crowd.answer(in, 0x90, 3, "forwarder");
+    Crowd.expectResponse(in, 0x20, 1, "forwarder");
+    Crowd.expectResponse(in, 0x90, 3, "forwarder");
     System.out.println("ready");
     for (int first = in.read(); first >> 4 == 3; first = in.read()) {
       byte[] body = in.readNBytes(length(in));

@@ -154,7 +154,7 @@ final class GrafanaLoad {
 
   private void load() throws IOException, InterruptedException {
     if (Files.exists(directory.resolve("relais"))) {
-      throw new UsageError(directory + " contains an incomplete load; delete it first");
+      throw new UsageException(directory + " contains an incomplete load; delete it first");
     }
     System.err.printf("loading %,d points%n", arguments.points());
     try (RunningBroker node = start(relais());

@@ -55,10 +55,10 @@ record Growth(
   /// The number of messages that one publisher has in flight to many subscribers. It is the same
   /// for every size, because it limits how many messages fit into one socket write, and that
   /// determines the cost per message.
-  private static final int TO_MANY = 10;
+  private static final int FANOUT_WINDOW = 10;
 
   private static final int WINDOW = 100;
-  private static final int BYTES_ON_THEIR_WAY = 8 << 20;
+  private static final int BYTES_IN_FLIGHT = 8 << 20;
 
   Growth {
     sizes = List.copyOf(sizes);
@@ -71,7 +71,7 @@ record Growth(
   static List<Growth> choose(List<String> names) {
     for (String name : names) {
       if (!name.equals("all") && ALL.stream().noneMatch(kind -> kind.name().equals(name))) {
-        throw new UsageError(
+        throw new UsageException(
             "--kinds: no kind is called '%s'; there are: %s, or all"
                 .formatted(name, String.join(", ", ALL.stream().map(Growth::name).toList())));
       }
@@ -173,7 +173,10 @@ record Growth(
         true,
         EnumSet.of(Need.MANY_SUBSCRIPTIONS),
         size ->
-            timed("matches", size, "match -P 1 -S %d -E %d -q 0 -k 0".formatted(size, TO_MANY)));
+            timed(
+                "matches",
+                size,
+                "match -P 1 -S %d -E %d -q 0 -k 0".formatted(size, FANOUT_WINDOW)));
   }
 
   private static Growth levels() {
@@ -199,7 +202,7 @@ record Growth(
             timed(
                 "fanout",
                 size,
-                "fanout -P 1 -S %d -E %d -q 1 -k 0 --src 8".formatted(size, TO_MANY)));
+                "fanout -P 1 -S %d -E %d -q 1 -k 0 --src 8".formatted(size, FANOUT_WINDOW)));
   }
 
   private static Growth payload() {
@@ -278,13 +281,13 @@ record Growth(
         List.of("max_queued_messages 100000"),
         size ->
             List.of(
-                timed("slow", size, load.formatted(size, TO_MANY)),
+                timed("slow", size, load.formatted(size, FANOUT_WINDOW)),
                 load(
                     "and 1 stalled",
                     "slow-stalled",
                     size,
                     true,
-                    load.formatted(size, TO_MANY) + " --stalled 1")),
+                    load.formatted(size, FANOUT_WINDOW) + " --stalled 1")),
         List.of(
             figure("messages/s", "recv_per_s", 1),
             cost("us CPU/message", "cpu_us_per_recv", 1, "growth"),
@@ -324,7 +327,7 @@ record Growth(
   }
 
   private static int payloadWindow(int bytes) {
-    return Math.clamp(BYTES_ON_THEIR_WAY / bytes, 1, WINDOW);
+    return Math.clamp(BYTES_IN_FLIGHT / bytes, 1, WINDOW);
   }
 
   private static Load timed(String name, int size, String options) {

@@ -78,7 +78,7 @@ record GrowthText(Growth kind, List<Point> points) {
                 "%s: resident memory does not grow from %,d to %,d: too few to see what one %s takes%n",
                 broker,
                 slope.least(),
-                slope.most(),
+                slope.max(),
                 memory.each()));
         continue;
       }
@@ -90,7 +90,7 @@ record GrowthText(Growth kind, List<Point> points) {
               figure(slope.perEach() * 1024),
               memory.each(),
               slope.least(),
-              slope.most()));
+              slope.max()));
       if (memory.million()) {
         Optional<Slope> cpu =
             Slope.of(

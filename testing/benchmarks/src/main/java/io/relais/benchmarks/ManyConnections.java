@@ -59,7 +59,7 @@ final class ManyConnections {
   static int nodesFor(int connections, long openFilesMax) {
     long nodes = Math.ceilDiv(connections, Math.max(1, openFilesMax - OTHER_FILES));
     if (nodes > NODES_MAX) {
-      throw new UsageError(
+      throw new UsageException(
           "with %d open files each, %d nodes cannot hold %d connections: lower --count"
               .formatted(openFilesMax, NODES_MAX, connections));
     }

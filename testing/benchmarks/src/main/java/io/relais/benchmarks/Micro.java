@@ -86,7 +86,7 @@ final class Micro {
           try {
             measure(new Bench(root, children), arguments);
           } catch (NoBenchmarksException none) {
-            throw new UsageError(
+            throw new UsageException(
                 "no measurement has such a name; there are Codec, TopicTree, Output, Sessions");
           } catch (RunnerException failed) {
             throw new IOException(failed.getMessage(), failed);

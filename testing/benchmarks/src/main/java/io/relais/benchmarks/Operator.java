@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the main thread. Limits: [#CALLS] sequential requests to each measured endpoint.
 final class Operator {
   private static final int CALLS = 500;
-  private static final int CALLS_BEFORE = 100; // warm-up requests, not measured
+  private static final int WARM_UP_CALLS = 100; // warm-up requests, not measured
   static final String PASSWORD = "for-this-run-0nly";
   private static final Pattern TOKEN = Pattern.compile("\"token\":\"([^\"]+)\"");
   private static final Pattern NEXT = Pattern.compile("\"next\":\"([^\"]+)\"");
@@ -79,8 +79,8 @@ final class Operator {
       rows.add(
           List.of(
               call.title(),
-              Table.figure(at(millis, 0.5)),
-              Table.figure(at(millis, 0.99)),
+              Table.figure(percentile(millis, 0.5)),
+              Table.figure(percentile(millis, 0.99)),
               Table.figure(millis[millis.length - 1])));
     }
     return "\n%s, milliseconds for each of %d calls, one after another".formatted(when, CALLS)
@@ -91,7 +91,7 @@ final class Operator {
   private double[] times(Call call) throws IOException, InterruptedException {
     double[] millis = new double[CALLS];
     String cursor = null;
-    for (int i = -CALLS_BEFORE; i < CALLS; i++) {
+    for (int i = -WARM_UP_CALLS; i < CALLS; i++) {
       String page = cursor == null ? "" : "&cursor=" + cursor;
       String path = call.path().contains("%s") ? call.path().formatted(page) : call.path();
       long startNanos = System.nanoTime();
@@ -106,7 +106,7 @@ final class Operator {
     return millis;
   }
 
-  private static double at(double[] sorted, double part) {
+  private static double percentile(double[] sorted, double part) {
     return sorted[(int) Math.ceil(part * sorted.length) - 1];
   }
 

@@ -14,7 +14,7 @@ record Pinning(List<String> broker, List<String> generator) {
   /// Assigns the first half of the processors to the broker, and the rest to the load generator.
   static Pinning halves(int processors) {
     if (processors < 2) {
-      throw new UsageError("--pin needs at least 2 processors, this machine has " + processors);
+      throw new UsageException("--pin needs at least 2 processors, this machine has " + processors);
     }
     int half = processors / 2;
     return new Pinning(

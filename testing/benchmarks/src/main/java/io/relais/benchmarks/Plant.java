@@ -40,7 +40,7 @@ final class Plant implements AutoCloseable {
       var out = new ByteArrayOutputStream();
       Crowd.connect(out, "plant", null, null, false);
       socket.getOutputStream().write(out.toByteArray());
-      Crowd.answer(new DataInputStream(socket.getInputStream()), 0x20, 1, "plant");
+      Crowd.expectResponse(new DataInputStream(socket.getInputStream()), 0x20, 1, "plant");
     } catch (IOException e) {
       socket.close();
       throw e;
@@ -95,7 +95,7 @@ final class Plant implements AutoCloseable {
             wave > -0.9,
             number);
     var body = new ByteArrayOutputStream();
-    Crowd.text(body, topic((int) (number % topics)));
+    Crowd.writeString(body, topic((int) (number % topics)));
     body.write(0); // no properties
     body.writeBytes(payload.getBytes(StandardCharsets.UTF_8));
     out.write(0x30);

@@ -58,14 +58,14 @@ record Point(Growth kind, int size, Load load, String broker, List<Outcome> outc
   /// and load. 1 means no growth. The result is empty if either point lacks the figure.
   OptionalDouble growth(Column cost, List<Point> points) {
     return points.stream()
-        .filter(point -> point.isBeside(this))
+        .filter(point -> point.isInSameSeries(this))
         .findFirst()
         .map(smallest -> ratio(median(cost.figure()), smallest.median(cost.figure())))
         .orElse(OptionalDouble.empty());
   }
 
   /// Whether `other` has the same load and broker as this point, at any size.
-  boolean isBeside(Point other) {
+  boolean isInSameSeries(Point other) {
     return kind.name().equals(other.kind.name())
         && load.label().equals(other.load.label())
         && broker.equals(other.broker);
@@ -104,14 +104,14 @@ record Point(Growth kind, int size, Load load, String broker, List<Outcome> outc
           .findFirst()
           .ifPresent(
               without -> {
-                beside("rate", report -> report.positive("recv_per_s"), without, remarks);
-                beside("p99", report -> report.figure("p99"), without, remarks);
+                addRatioRemark("rate", report -> report.positive("recv_per_s"), without, remarks);
+                addRatioRemark("p99", report -> report.figure("p99"), without, remarks);
               });
     }
     return remarks;
   }
 
-  private void beside(
+  private void addRatioRemark(
       String label,
       Function<LoadReport, OptionalDouble> figure,
       Point without,

@@ -42,10 +42,10 @@ final class Program {
               words.subList(1, words.size()),
               body,
               children);
-    } catch (UsageError wrong) {
+    } catch (UsageException wrong) {
       System.err.println(name + ": " + wrong.getMessage());
       status = 2;
-    } catch (Children.InterruptedRun ending) {
+    } catch (Children.RunInterruptedException ending) {
       System.err.println(name + ": interrupted");
       status = 130;
     } catch (IOException broken) {

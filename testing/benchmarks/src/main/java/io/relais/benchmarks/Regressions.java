@@ -17,7 +17,7 @@ import java.util.Map;
 ///
 /// Owner: the main thread.
 final class Regressions {
-  private static final String USUAL =
+  private static final String DEFAULT_TRIALS =
       "devices-pairs-1k,p2p-q1,fanout-q1,subs50k,connect10k-cold,idle,fleet-tls,cluster";
   private static final int STORED_MESSAGES = 1_000;
 
@@ -39,7 +39,7 @@ final class Regressions {
 
       Ends with 1 if something is worse, or a run failed.
       """
-          .formatted(USUAL);
+          .formatted(DEFAULT_TRIALS);
 
   private Regressions() {}
 
@@ -51,13 +51,14 @@ final class Regressions {
       throws IOException, InterruptedException {
     var line = new CommandLine(words);
     int rounds = line.integer("--rounds", 3, 1, 100);
-    List<String> only = line.list("--only", List.of(USUAL.split(",", -1)));
+    List<String> only = line.list("--only", List.of(DEFAULT_TRIALS.split(",", -1)));
     double seconds = line.decimal("--seconds", 2, 0.5, 300);
     double warmSeconds = line.decimal("--warm", 3, 0, 300);
     int devices = line.integer("--devices", 300, 10, 19_000);
     List<String> operands = line.operands(1);
     if (operands.isEmpty()) {
-      throw new UsageError("name a commit or the folder of a clone first; --help has the options");
+      throw new UsageException(
+          "name a commit or the folder of a clone first; --help has the options");
     }
     var bench = new Bench(root, children);
     Generator generator = bench.generator(seconds, warmSeconds, Pinning.NONE);
@@ -97,7 +98,7 @@ final class Regressions {
           trials.put(
               state + "-" + load.name(),
               new DeviceTrial(
-                  bench, List.of(load), state.equals("warm"), DeviceTrial.USUAL_SECONDS));
+                  bench, List.of(load), state.equals("warm"), DeviceTrial.DEFAULT_SECONDS));
         }
       } else if (name.equals("cluster")) {
         clusterParts.addAll(ClusterTrial.PARTS);
@@ -106,7 +107,7 @@ final class Regressions {
       } else {
         for (Scenario scenario :
             CommandLine.resolve("--only", () -> Scenario.choose(List.of(name)))) {
-          trials.put(scenario.name(), under(scenario, bench, generator));
+          trials.put(scenario.name(), scenarioTrial(scenario, bench, generator));
         }
       }
     }
@@ -136,7 +137,7 @@ final class Regressions {
     };
   }
 
-  private static Trial under(Scenario scenario, Bench bench, Generator generator) {
+  private static Trial scenarioTrial(Scenario scenario, Bench bench, Generator generator) {
     return (broker, directory, readings) -> {
       LoadReport report = bench.run(scenario, broker, generator, directory).orThrow();
       for (Phase phase : scenario.phases()) {
@@ -164,7 +165,8 @@ final class Regressions {
     Process build = bench.children().start(command.redirectError(ProcessBuilder.Redirect.INHERIT));
     String folder = build.inputReader(StandardCharsets.UTF_8).readLine();
     if (build.waitFor() != 0 || folder == null) {
-      throw new UsageError("'" + other + "' is neither a clone of Relais nor a commit that builds");
+      throw new UsageException(
+          "'" + other + "' is neither a clone of Relais nor a commit that builds");
     }
     return Path.of(folder, "relais");
   }

@@ -44,7 +44,7 @@ final class RunningBroker implements AutoCloseable {
   private final int port;
   private final OptionalInt adminPort;
   private final OptionalLong pid;
-  private final long begun;
+  private final long startNanos;
   private final Duration readyAfter;
   private final Stay stay;
   private final Optional<Process> process;
@@ -66,7 +66,7 @@ final class RunningBroker implements AutoCloseable {
     this.port = port;
     this.adminPort = adminPort;
     this.pid = pid;
-    this.begun = startNanos;
+    this.startNanos = startNanos;
     this.readyAfter = readyAfter;
     this.stay = stay;
     this.process = process;
@@ -226,8 +226,8 @@ final class RunningBroker implements AutoCloseable {
   }
 
   /// Returns the `System.nanoTime()` at which the process was started.
-  long begun() {
-    return begun;
+  long startNanos() {
+    return startNanos;
   }
 
   /// Kills the broker without a graceful shutdown, and leaves its data as it is. This simulates a

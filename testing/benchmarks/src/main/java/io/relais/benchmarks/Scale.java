@@ -21,27 +21,27 @@ import java.util.OptionalDouble;
 /// Owner: the main thread. Limits: each run of the load generator may take five minutes beyond its
 /// measured time; each broker start or stop may take one minute.
 final class Scale {
-  private static final Duration SPARE = Duration.ofMinutes(5);
+  private static final Duration EXTRA_TIME = Duration.ofMinutes(5);
 
   private static final RunningBroker.Stay STAY =
       new RunningBroker.Stay(Duration.ofMinutes(1), Duration.ofMinutes(1), false);
 
   private final Bench bench;
-  private final ScaleOptions asked;
+  private final ScaleOptions scaleOptions;
   private final List<Launched> brokers;
   private final Pinning pinning;
   private final Generator generator;
 
   private Scale(Bench bench, ScaleOptions scaleOptions) {
     this.bench = bench;
-    this.asked = scaleOptions;
+    this.scaleOptions = scaleOptions;
     this.brokers = scaleOptions.brokers().stream().map(bench::broker).toList();
     this.pinning =
         scaleOptions.pin()
             ? Pinning.halves(Runtime.getRuntime().availableProcessors())
             : Pinning.NONE;
     this.generator =
-        bench.generator(scaleOptions.seconds(), scaleOptions.warmSeconds(), SPARE, pinning);
+        bench.generator(scaleOptions.seconds(), scaleOptions.warmSeconds(), EXTRA_TIME, pinning);
   }
 
   public static void main(String[] args) throws InterruptedException {
@@ -61,7 +61,7 @@ final class Scale {
     Machine machine = Machine.here(bench.root(), bench.children());
     Path directory = bench.newRunDirectory();
     boolean failed = false;
-    for (Growth kind : asked.kinds()) {
+    for (Growth kind : scaleOptions.kinds()) {
       List<Point> points = measure(kind, directory);
       String result = new GrowthText(kind, points).text();
       System.out.print("\n" + result);
@@ -81,10 +81,10 @@ final class Scale {
     text.append(
         "%d rounds, timed ones of %s s after %s s%s; growth: the cost as a multiple of that at the smallest size%n"
             .formatted(
-                asked.rounds(),
-                asked.seconds(),
-                asked.warmSeconds(),
-                asked.pin() ? ", pinned" : ""));
+                scaleOptions.rounds(),
+                scaleOptions.seconds(),
+                scaleOptions.warmSeconds(),
+                scaleOptions.pin() ? ", pinned" : ""));
     return text.toString();
   }
 
@@ -92,10 +92,10 @@ final class Scale {
     List<Launched> capableBrokers =
         brokers.stream().filter(b -> Collections.disjoint(b.lacks(), kind.needs())).toList();
     List<Point> points = new ArrayList<>();
-    for (int size : kind.sizes(asked.quick(), asked.sizes())) {
+    for (int size : kind.sizes(scaleOptions.quick(), scaleOptions.sizes())) {
       for (Load load : kind.loads().apply(size)) {
         Map<String, List<Outcome>> outcomes = new LinkedHashMap<>();
-        for (int round = 1; round <= asked.rounds(); round++) {
+        for (int round = 1; round <= scaleOptions.rounds(); round++) {
           for (Launched broker : capableBrokers) {
             Path brokerDirectory =
                 directory.resolve(
@@ -106,7 +106,7 @@ final class Scale {
                     broker.with(kind.relaisSettings(), kind.mosquittoSettings()),
                     brokerDirectory);
             if (bench.children().isEnding()) {
-              throw new Children.InterruptedRun();
+              throw new Children.RunInterruptedException();
             }
             outcomes.computeIfAbsent(broker.name(), name -> new ArrayList<>()).add(outcome);
             progress(kind, load, round, broker, outcome);

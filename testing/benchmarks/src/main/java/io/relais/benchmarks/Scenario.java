@@ -80,7 +80,7 @@ record Scenario(
             default -> named(word, catalogue);
           };
       if (found.isEmpty()) {
-        throw new UsageError(
+        throw new UsageException(
             "no scenario is called '%s'; there are: %s, or a family (what is before the dash), or usual, or all"
                 .formatted(
                     word, String.join(", ", catalogue.stream().map(Scenario::name).toList())));

@@ -63,7 +63,7 @@ final class Sensors implements AutoCloseable {
     Crowd.connect(out, clientId, null, null, false);
     flush();
     var in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-    Crowd.answer(in, 0x20, 1, clientId);
+    Crowd.expectResponse(in, 0x20, 1, clientId);
     socket.setSoTimeout(0);
     Thread.ofPlatform().daemon().name("acks of " + clientId).start(() -> readAcks(in));
   }
@@ -210,7 +210,7 @@ final class Sensors implements AutoCloseable {
     for (int rest = 3 + topic.length() + 2 * qos + payload.length(); rest > 0; rest >>= 7) {
       out.write(rest > 127 ? rest | 128 : rest);
     }
-    Crowd.text(out, topic);
+    Crowd.writeString(out, topic);
     if (qos == 1) {
       dueNanos.set(slot, due);
       out.write((slot + 1) >> 8);

@@ -45,7 +45,7 @@ final class SideBySide {
     List<Scenario> scenarios =
         CommandLine.resolve("--scenarios", () -> Scenario.choose(options.scenarios()));
     List<Broker> brokers = new ArrayList<>();
-    options.against().ifPresent(at -> brokers.add(Bench.standing(at, options.againstPid())));
+    options.against().ifPresent(at -> brokers.add(Bench.existingBroker(at, options.againstPid())));
     options.brokers().forEach(name -> brokers.add(bench.broker(name)));
     Pinning pinning =
         options.pin() ? Pinning.halves(Runtime.getRuntime().availableProcessors()) : Pinning.NONE;
@@ -71,7 +71,7 @@ final class SideBySide {
               directory.resolve("%s-%d-%s".formatted(scenario.name(), round, broker.name()));
           Outcome outcome = bench.run(scenario, broker, generator, brokerDirectory);
           if (bench.children().isEnding()) {
-            throw new Children.InterruptedRun();
+            throw new Children.RunInterruptedException();
           }
           runs.add(new Run(scenario, broker.name(), round, outcome));
           progress(runs.getLast());

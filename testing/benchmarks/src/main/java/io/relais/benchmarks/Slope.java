@@ -7,11 +7,11 @@ import java.util.function.Function;
 /// The straight line through the measurements at two sizes. The fixed cost of a started broker is
 /// part of both measurements, so it cancels out of `perEach`. A figure beyond the larger size is
 /// extrapolated, not measured.
-record Slope(int least, int most, double atMost, double perEach) {
+record Slope(int least, int max, double atMost, double perEach) {
   Slope {
-    if (least >= most) {
+    if (least >= max) {
       throw new IllegalArgumentException(
-          "a slope needs a smaller and a larger size, not %d and %d".formatted(least, most));
+          "a slope needs a smaller and a larger size, not %d and %d".formatted(least, max));
     }
   }
 
@@ -30,6 +30,6 @@ record Slope(int least, int most, double atMost, double perEach) {
   }
 
   double at(long size) {
-    return atMost + (size - most) * perEach;
+    return atMost + (size - max) * perEach;
   }
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// while that thread waits in this class. Limits: a page must settle within [#TIMEOUT].
 final class Tab implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration REST = Duration.ofMillis(500);
+  private static final Duration QUIET_PERIOD = Duration.ofMillis(500);
 
   private static final String WATCH =
       """
@@ -59,7 +59,7 @@ final class Tab implements AutoCloseable {
       };
       """;
 
-  private static final String TURN =
+  private static final String NAVIGATE =
       """
       history.pushState(null, '', to);
       dispatchEvent(new PopStateEvent('popstate'));
@@ -89,7 +89,7 @@ final class Tab implements AutoCloseable {
   private final BrowserContext context;
   private final Page page;
   private final CDPSession tools;
-  private final Map<String, String> underWay = new HashMap<>(); // paths by request ID
+  private final Map<String, String> inFlight = new HashMap<>(); // paths by request ID
   private final Set<String> streams = new HashSet<>();
   private long quietSince = System.nanoTime();
   private long fileBytes;
@@ -113,7 +113,7 @@ final class Tab implements AutoCloseable {
     page = context.newPage();
     tools = context.newCDPSession(page);
     tools.on("Network.requestWillBeSent", this::onRequest);
-    tools.on("Network.responseReceived", this::onAnswer);
+    tools.on("Network.responseReceived", this::onResponse);
     tools.on("Network.dataReceived", this::onBytes);
     tools.on("Network.loadingFinished", this::onFinished);
     tools.on("Network.loadingFailed", this::onFailed);
@@ -176,18 +176,18 @@ final class Tab implements AutoCloseable {
   /// Navigates to another page without reloading the dashboard, as its links do.
   ///
   /// @return milliseconds until the selector is drawn
-  double turn(String path, String selector) {
+  double navigate(String path, String selector) {
     return millis(
         "async ([to, selector]) => { "
-            + TURN
+            + NAVIGATE
             + " return drawn(() => document.querySelector(selector)); }",
         List.of(path, selector));
   }
 
   /// Navigates to another page without reloading the dashboard, and waits until the page's requests
   /// are complete.
-  void turn(String path) throws IOException {
-    page.evaluate("async (to) => { " + TURN + " await drawn(() => true); }", path);
+  void navigate(String path) throws IOException {
+    page.evaluate("async (to) => { " + NAVIGATE + " await drawn(() => true); }", path);
     settle();
   }
 
@@ -207,13 +207,13 @@ final class Tab implements AutoCloseable {
   void settle() throws IOException {
     long startNanos = System.nanoTime();
     quietSince = startNanos;
-    while (!underWay.isEmpty()
-        || System.nanoTime() - quietSince < REST.toNanos()
+    while (!inFlight.isEmpty()
+        || System.nanoTime() - quietSince < QUIET_PERIOD.toNanos()
         || page.locator(".loading").count() > 0) {
       if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
         throw new IOException(
             "%s did not come to rest in %d s; under way: %s"
-                .formatted(page.url(), TIMEOUT.toSeconds(), underWay.values()));
+                .formatted(page.url(), TIMEOUT.toSeconds(), inFlight.values()));
       }
       page.waitForTimeout(20);
     }
@@ -318,15 +318,15 @@ final class Tab implements AutoCloseable {
   private void onRequest(JsonObject event) {
     String url = event.getAsJsonObject("request").get("url").getAsString();
     if (url.startsWith("http")) {
-      underWay.put(id(event), url.replaceFirst("^https?://[^/]*", ""));
+      inFlight.put(id(event), url.replaceFirst("^https?://[^/]*", ""));
       quietSince = System.nanoTime();
     }
   }
 
-  private void onAnswer(JsonObject event) {
+  private void onResponse(JsonObject event) {
     JsonObject response = event.getAsJsonObject("response");
     if (response.get("mimeType").getAsString().equals("text/event-stream")) {
-      underWay.remove(id(event));
+      inFlight.remove(id(event));
       streams.add(id(event));
       requests++;
       apiBytes += response.get("encodedDataLength").getAsLong();
@@ -340,7 +340,7 @@ final class Tab implements AutoCloseable {
   }
 
   private void onFinished(JsonObject event) {
-    String path = underWay.remove(id(event));
+    String path = inFlight.remove(id(event));
     long bytes = event.get("encodedDataLength").getAsLong();
     if (path != null && bytes > 0) { // a cached response transfers no bytes
       requests++;
@@ -354,7 +354,7 @@ final class Tab implements AutoCloseable {
   }
 
   private void onFailed(JsonObject event) {
-    underWay.remove(id(event));
+    inFlight.remove(id(event));
     streams.remove(id(event));
   }
 

@@ -45,16 +45,16 @@ final class TelemetryLoad {
   private static final String RELAIS = "relais";
   private static final List<String> PIPELINES = List.of(RELAIS, "mosquitto+influxd");
 
-  private record Asked(List<String> parts, double seconds, double warmSeconds) {
-    Asked {
+  private record Arguments(List<String> parts, double seconds, double warmSeconds) {
+    Arguments {
       CommandLine.requireKnown("--only", parts, PARTS);
     }
 
-    static Asked parse(List<String> words) {
+    static Arguments parse(List<String> words) {
       return CommandLine.parse(
           words,
           line ->
-              new Asked(
+              new Arguments(
                   line.list("--only", PARTS),
                   line.decimal("--seconds", 10, 1, 300),
                   line.decimal("--warm", 8, 0, 300)));
@@ -71,15 +71,15 @@ final class TelemetryLoad {
   private record Chart(String title, int machines, int steps, long stepMillis, int bucketSeconds) {}
 
   private final Bench bench;
-  private final Asked asked;
+  private final Arguments arguments;
   private final Path directory;
   private final List<List<String>> rows = new ArrayList<>();
   private int starts;
   private boolean failed;
 
-  private TelemetryLoad(Bench bench, Asked arguments) throws IOException {
+  private TelemetryLoad(Bench bench, Arguments arguments) throws IOException {
     this.bench = bench;
-    this.asked = arguments;
+    this.arguments = arguments;
     this.directory = bench.newRunDirectory();
   }
 
@@ -89,7 +89,7 @@ final class TelemetryLoad {
         USAGE,
         args,
         (root, options, children) ->
-            new TelemetryLoad(new Bench(root, children), Asked.parse(options)).measure());
+            new TelemetryLoad(new Bench(root, children), Arguments.parse(options)).measure());
   }
 
   private int measure() throws IOException, InterruptedException {
@@ -99,7 +99,7 @@ final class TelemetryLoad {
       versions.append(program.name()).append(": ").append(bench.version(program)).append('\n');
     }
     Machine machine = Machine.here(bench.root(), bench.children());
-    for (String part : asked.parts()) {
+    for (String part : arguments.parts()) {
       switch (part) {
         case "ingest" -> ingest();
         case "republish" -> republish();
@@ -112,7 +112,7 @@ final class TelemetryLoad {
         default -> rules();
       }
     }
-    tell("\n" + versions + machine.text().stripTrailing());
+    print("\n" + versions + machine.text().stripTrailing());
     return failed ? 1 : 0;
   }
 
@@ -142,11 +142,11 @@ final class TelemetryLoad {
 
   private void ingest(Load load, String name, Pipeline pipeline, Sensors sensors)
       throws IOException, InterruptedException {
-    sensors.run(load.perSecond(), load.fields(), load.qos(), asked.warmSeconds());
+    sensors.run(load.perSecond(), load.fields(), load.qos(), arguments.warmSeconds());
     long before = sensors.sent();
     long cpuBefore = Footprint.of(pipeline.pids()).cpu().toNanos();
     long startNanos = System.nanoTime();
-    sensors.run(load.perSecond(), load.fields(), load.qos(), asked.seconds());
+    sensors.run(load.perSecond(), load.fields(), load.qos(), arguments.seconds());
     double nanos = (double) (System.nanoTime() - startNanos);
     double cpu = (double) (Footprint.of(pipeline.pids()).cpu().toNanos() - cpuBefore);
     double resident = Footprint.of(pipeline.pids()).residentMiB();
@@ -196,11 +196,11 @@ final class TelemetryLoad {
           var sensors = new Sensors(node.broker(), "sensors");
           var reader = new Sensors(node.broker(), "reader")) {
         reader.subscribe("out/#");
-        sensors.run(20_000, 10, qos, asked.warmSeconds());
+        sensors.run(20_000, 10, qos, arguments.warmSeconds());
         long before = reader.received();
         long cpuBefore = Footprint.of(node.pids()).cpu().toNanos();
         long startNanos = System.nanoTime();
-        sensors.run(20_000, 10, qos, asked.seconds());
+        sensors.run(20_000, 10, qos, arguments.seconds());
         double nanos = (double) (System.nanoTime() - startNanos);
         double cpu = (double) (Footprint.of(node.pids()).cpu().toNanos() - cpuBefore);
         long messages = reader.received() - before;
@@ -226,11 +226,16 @@ final class TelemetryLoad {
           var probe = new Sensors(pipeline.broker(), "probe")) {
         var load =
             new FutureTask<>(
-                () -> sensors.run(20_000, 10, 0, asked.warmSeconds() + asked.seconds()));
+                () -> sensors.run(20_000, 10, 0, arguments.warmSeconds() + arguments.seconds()));
         Thread.ofPlatform().daemon().start(load);
         double[] millis = probe(pipeline, probe, load);
         load.get();
-        row(name, millis.length, at(millis, 0.5), at(millis, 0.99), at(millis, 1));
+        row(
+            name,
+            millis.length,
+            percentile(millis, 0.5),
+            percentile(millis, 0.99),
+            percentile(millis, 1));
       } catch (ExecutionException e) {
         throw new IOException("the load failed: " + e.getCause(), e);
       }
@@ -249,7 +254,7 @@ final class TelemetryLoad {
   /// Returns the milliseconds until each number was visible.
   private double[] probe(Pipeline pipeline, Sensors probe, Future<?> load)
       throws IOException, InterruptedException {
-    long warmNanos = System.nanoTime() + (long) (asked.warmSeconds() * 1e9);
+    long warmNanos = System.nanoTime() + (long) (arguments.warmSeconds() * 1e9);
     List<Long> sentNanos = new ArrayList<>();
     DoubleStream.Builder millis = DoubleStream.builder();
     int seen = 0;
@@ -314,7 +319,14 @@ final class TelemetryLoad {
     }
     int drawn = Pipeline.values(response).length;
     failed |= stored != expected || drawn < (to - from) / 1000 / chart.bucketSeconds();
-    row(chart.title(), name, stored, drawn, millis[0], at(millis, 0.5), at(millis, 1));
+    row(
+        chart.title(),
+        name,
+        stored,
+        drawn,
+        millis[0],
+        percentile(millis, 0.5),
+        percentile(millis, 1));
   }
 
   private void deadSink() throws IOException, InterruptedException {
@@ -329,7 +341,7 @@ final class TelemetryLoad {
                 "telemetry.sinks.db.database=plant",
                 "telemetry.sinks.db.url=http://127.0.0.1:" + influx.port());
         var sensors = new Sensors(node.broker(), "sensors")) {
-      sensors.run(5000, 10, 1, asked.warmSeconds());
+      sensors.run(5000, 10, 1, arguments.warmSeconds());
       acks("running", node, sensors);
       influx.kill();
       acks("killed", node, sensors);
@@ -348,8 +360,13 @@ final class TelemetryLoad {
   private void acks(String state, Pipeline.Node node, Sensors sensors)
       throws IOException, InterruptedException {
     for (int i = 0; i < 2; i++) {
-      double[] millis = sensors.run(5000, 10, 1, asked.seconds() / 2);
-      row(state, at(millis, 0.5), at(millis, 0.99), at(millis, 1), node.counter("backlog"));
+      double[] millis = sensors.run(5000, 10, 1, arguments.seconds() / 2);
+      row(
+          state,
+          percentile(millis, 0.5),
+          percentile(millis, 0.99),
+          percentile(millis, 1),
+          node.counter("backlog"));
     }
   }
 
@@ -373,7 +390,8 @@ final class TelemetryLoad {
 
   private void relay(int qos, String rule, String... settings)
       throws IOException, InterruptedException {
-    Generator generator = bench.generator(asked.seconds(), asked.warmSeconds(), Pinning.NONE);
+    Generator generator =
+        bench.generator(arguments.seconds(), arguments.warmSeconds(), Pinning.NONE);
     double[] rates = new double[3];
     double[] cpu = new double[3];
     long sent = 0;
@@ -381,7 +399,8 @@ final class TelemetryLoad {
       for (int i = 0; i < rates.length; i++) {
         String options =
             "p2p -P 10 -q %d -t %s -W %s"
-                .formatted(qos, asked.seconds() / 5, i == 0 ? asked.warmSeconds() / 2 : 0.2);
+                .formatted(
+                    qos, arguments.seconds() / 5, i == 0 ? arguments.warmSeconds() / 2 : 0.2);
         LoadReport report =
             switch (generator.run(List.of(options.split(" ")), node.broker(), nextDirectory())) {
               case Outcome.Measured measured -> measured.report();
@@ -395,10 +414,10 @@ final class TelemetryLoad {
       row(
           "p2p-q" + qos,
           rule,
-          at(rates, 0.5),
-          at(cpu, 0.5),
-          at(cpu, 0),
-          at(cpu, 1),
+          percentile(rates, 0.5),
+          percentile(cpu, 0.5),
+          percentile(cpu, 0),
+          percentile(cpu, 1),
           100.0 * node.counter("received") / sent);
     }
   }
@@ -469,7 +488,11 @@ final class TelemetryLoad {
           millis[i % 2][i / 2] = (System.nanoTime() - startNanos) / 1e6;
           failed |= Pipeline.values(response).length < MeterYear.DAYS - 1;
         }
-        row(name, at(millis[0], 0.5), at(millis[1], 0.5), pipeline.finalBytes() / 1e6);
+        row(
+            name,
+            percentile(millis[0], 0.5),
+            percentile(millis[1], 0.5),
+            pipeline.finalBytes() / 1e6);
       }
     }
     table(
@@ -497,7 +520,7 @@ final class TelemetryLoad {
     return directory.resolve(Integer.toString(++starts));
   }
 
-  private static double at(double[] values, double part) {
+  private static double percentile(double[] values, double part) {
     long below = Math.max(0, (long) Math.ceil(part * values.length) - 1);
     return Arrays.stream(values).sorted().skip(below).findFirst().orElse(Double.NaN);
   }
@@ -511,11 +534,11 @@ final class TelemetryLoad {
   }
 
   private void table(String title, int leading, String... head) {
-    tell("\n" + title + "\n" + new Table(List.of(head), rows, leading, 0).text().stripTrailing());
+    print("\n" + title + "\n" + new Table(List.of(head), rows, leading, 0).text().stripTrailing());
     rows.clear();
   }
 
-  private static void tell(String line) {
+  private static void print(String line) {
     System.out.println(line);
   }
 }

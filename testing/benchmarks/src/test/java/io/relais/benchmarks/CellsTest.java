@@ -49,7 +49,7 @@ class CellsTest {
   }
 
   @Test
-  void a_table_moves_only_the_share_of_the_new_cell_and_modulo_moves_the_rest() {
+  void adding_a_cell_moves_only_its_share_with_a_table_but_most_clients_with_modulo() {
     Placement table = Placement.of(population, Rule.CLIENT, 9);
     Placement modulo = Placement.of(population, Rule.MODULO, 9);
 
@@ -124,7 +124,7 @@ class CellsTest {
   }
 
   @Test
-  void a_storm_that_does_not_end_has_no_time() {
+  void a_storm_that_outlasts_the_simulation_reports_no_completion_time() {
     Storm storm = Storm.simulate(new Failure(10_000, 1, 0), 1, BackOff.FIXED, random);
 
     assertThat(storm.secondsUntil(0.5)).hasValue(5000);
@@ -132,7 +132,7 @@ class CellsTest {
   }
 
   @Test
-  void the_seed_decides_the_report() {
+  void the_report_is_deterministic_for_a_seed() {
     String first = results("1");
 
     assertThat(results("1")).isEqualTo(first);
@@ -140,9 +140,9 @@ class CellsTest {
   }
 
   @Test
-  void a_wrong_option_is_named() {
+  void the_error_names_the_invalid_option() {
     assertThatThrownBy(() -> CellOptions.parse(List.of("--cells", "1")))
-        .isInstanceOf(UsageError.class)
+        .isInstanceOf(UsageException.class)
         .hasMessageContaining("--cells must be between");
   }
 

@@ -51,7 +51,7 @@ final class CommandLineTest {
           """)
   void a_usage_error_names_the_option(String words, String message) {
     assertThatThrownBy(() -> parse(words))
-        .isInstanceOf(UsageError.class)
+        .isInstanceOf(UsageException.class)
         .hasMessageStartingWith(message);
   }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /// Tests the command line and the arithmetic of `testing/benchmarks/dashboard`.
 final class DashboardLoadTest {
   @Test
-  void quick_is_where_the_other_options_begin_wherever_it_stands() {
+  void quick_only_changes_defaults_regardless_of_its_position() {
     Asked usual = Asked.parse(List.of());
     Asked quick = Asked.parse(List.of("--minutes", "3", "--quick"));
 
@@ -26,18 +26,19 @@ final class DashboardLoadTest {
   }
 
   @Test
-  void only_some_parts_are_measured_where_only_some_are_named() {
+  void the_only_option_selects_the_parts_to_measure() {
     assertThat(Asked.parse(List.of()).parts()).containsExactlyInAnyOrder(Part.values());
     assertThat(Asked.parse(List.of("--only", "clients,paint")).parts())
         .containsExactlyInAnyOrder(Part.CLIENTS, Part.PAINT);
     assertThatThrownBy(() -> Asked.parse(List.of("--only", "client")))
-        .isInstanceOf(UsageError.class)
+        .isInstanceOf(UsageException.class)
         .hasMessageContaining("paint, overview, topics and clients, not 'client'");
-    assertThatThrownBy(() -> Asked.parse(List.of("--only", ","))).isInstanceOf(UsageError.class);
+    assertThatThrownBy(() -> Asked.parse(List.of("--only", ",")))
+        .isInstanceOf(UsageException.class);
   }
 
   @Test
-  void growth_is_the_slope_of_the_nearest_line() {
+  void growth_is_the_slope_of_the_least_squares_line() {
     List<Look> looks =
         List.of(look(0.5, 1_000), look(1.5, 3_000), look(2.5, 3_100), look(3.5, 3_200));
 

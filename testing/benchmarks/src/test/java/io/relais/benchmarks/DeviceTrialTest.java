@@ -22,9 +22,9 @@ final class DeviceTrialTest {
   }
 
   @Test
-  void an_unknown_load_is_refused_with_the_known_ones() {
+  void the_error_for_an_unknown_load_lists_the_known_loads() {
     assertThatThrownBy(() -> DeviceLoad.choose("--loads", "pairs"))
-        .isInstanceOf(UsageError.class)
+        .isInstanceOf(UsageException.class)
         .hasMessageContainingAll("--loads", "pairs-1k", "shared-5k-persistent");
   }
 }

@@ -41,7 +41,8 @@ final class DurableTableTest {
   }
 
   @Test
-  void a_start_has_seconds_and_no_rate_and_one_that_finds_nothing_fails() throws IOException {
+  void a_start_reports_seconds_but_no_rate_and_fails_if_the_session_is_missing()
+      throws IOException {
     Cell started = cells("start-stopped", "start-mosquitto.jsonl").getFirst();
     Cell empty = cells("start-killed", "start-killed-mosquitto.jsonl").getFirst();
 
@@ -55,7 +56,7 @@ final class DurableTableTest {
   }
 
   @Test
-  void the_head_is_measured_by_hand_only() {
+  void head_scenarios_run_only_when_selected_explicitly() {
     List<Scenario> catalogue = DurableLoad.QUICK.scenarios();
 
     List<String> usual =

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class ManyConnectionsTest {
   @Test
-  void nodes_keep_some_open_files_for_themselves() {
+  void the_node_count_reserves_file_descriptors_for_the_nodes_own_use() {
     assertThat(ManyConnections.nodesFor(100_000, 20_000)).isEqualTo(6);
   }
 

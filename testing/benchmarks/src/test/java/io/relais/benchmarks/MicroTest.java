@@ -19,7 +19,7 @@ final class MicroTest {
   }
 
   @Test
-  void a_name_is_written_as_the_table_writes_it_or_in_part() {
+  void a_benchmark_is_selected_by_all_or_part_of_its_name_in_the_table() {
     assertThat(chosen(List.of("TopicTree.match"), MATCH)).isTrue();
     assertThat(chosen(List.of("topictree"), MATCH)).isTrue();
     assertThat(chosen(List.of("TopicTree.put"), MATCH)).isFalse();
@@ -27,7 +27,7 @@ final class MicroTest {
   }
 
   @Test
-  void an_unknown_option_is_told_where_to_look() {
+  void the_error_for_an_unknown_option_points_to_help() {
     assertThatThrownBy(() -> Micro.Asked.parse(List.of("--fast"))).hasMessageContaining("--help");
   }
 

@@ -53,7 +53,8 @@ final class ProgramTest {
   }
 
   @Test
-  void help_a_broken_run_and_a_run_without_the_option_leave_it() throws Exception {
+  void the_result_file_is_unchanged_after_help_a_failed_run_or_a_run_without_save()
+      throws Exception {
     run("--quick");
     run("--save --help");
     assertThatThrownBy(() -> run("--save --break")).hasMessage("broken");

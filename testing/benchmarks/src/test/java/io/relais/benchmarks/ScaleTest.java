@@ -23,7 +23,7 @@ final class ScaleTest {
       FANOUT.columns().stream().filter(c -> c.growth().isPresent()).findFirst().orElseThrow();
 
   @Test
-  void quick_sizes_are_a_tenth_and_none_comes_twice() {
+  void quick_sizes_are_a_tenth_and_have_no_duplicates() {
     Growth sessions = Growth.choose(List.of("sessions")).getFirst();
     Growth payload = Growth.choose(List.of("payload")).getFirst();
 
@@ -35,7 +35,7 @@ final class ScaleTest {
   }
 
   @Test
-  void growth_is_the_median_cost_over_that_of_the_smallest_size_of_the_same_broker() {
+  void growth_is_the_median_cost_relative_to_the_same_brokers_smallest_size() {
     Point small = fanout(1, "relais", measured(2.0, 0), measured(4.0, 0), measured(3.0, 0));
     Point large = fanout(10, "relais", measured(6.0, 0), measured(7.5, 0), measured(9.0, 0));
     Point other = fanout(1, "mosquitto", measured(50.0, 0));
@@ -48,7 +48,7 @@ final class ScaleTest {
   }
 
   @Test
-  void growth_beside_a_stalled_subscriber_is_measured_against_the_same_load() {
+  void growth_with_a_stalled_subscriber_is_measured_against_the_same_load() {
     List<Load> loads = SLOW.loads().apply(10);
     List<Load> larger = SLOW.loads().apply(100);
     Point alone = new Point(SLOW, 10, loads.getFirst(), "relais", List.of(measured(1.0, 0)));
@@ -63,7 +63,7 @@ final class ScaleTest {
   }
 
   @Test
-  void a_failed_run_leaves_the_point_without_figures_and_is_told() {
+  void a_failed_run_leaves_the_point_without_figures_and_is_reported() {
     Point small = fanout(1, "relais", measured(2.0, 0));
     Point large = fanout(10, "relais", measured(3.0, 0), measured(3.0, 7));
 
@@ -76,7 +76,7 @@ final class ScaleTest {
   }
 
   @Test
-  void a_cost_without_a_smallest_size_has_no_growth() {
+  void growth_is_empty_if_the_smallest_size_failed() {
     Point small = fanout(1, "relais", new Outcome.Failed("no", Optional.empty()));
     Point large = fanout(10, "relais", measured(3.0, 0));
 
@@ -86,7 +86,7 @@ final class ScaleTest {
   }
 
   @Test
-  void a_slope_leaves_out_what_the_start_takes_and_goes_on_straight() {
+  void a_slope_excludes_the_fixed_cost_and_extrapolates_linearly() {
     Point small = connections(1_000, 110_000, 1.0);
     Point large = connections(11_000, 160_000, 11.0);
 
@@ -100,7 +100,7 @@ final class ScaleTest {
   }
 
   @Test
-  void what_a_million_connections_would_take_is_marked_as_computed() {
+  void the_estimate_for_a_million_connections_is_marked_as_computed() {
     List<Point> points =
         List.of(connections(1_000, 110_000, 1.0), connections(11_000, 160_000, 11.0));
 
@@ -125,7 +125,7 @@ final class ScaleTest {
   }
 
   @Test
-  void the_window_is_one_for_all_numbers_of_subscribers_and_shrinks_with_the_payload() {
+  void the_window_is_the_same_for_all_subscriber_counts_and_shrinks_for_large_payloads() {
     Growth payload = Growth.choose(List.of("payload")).getFirst();
 
     for (int subscribers : FANOUT.sizes()) {
@@ -137,17 +137,17 @@ final class ScaleTest {
   }
 
   @Test
-  void a_wrong_word_is_answered_with_the_right_ones() {
+  void the_error_for_an_unknown_kind_lists_the_valid_kinds() {
     ScaleOptions options =
         ScaleOptions.parse(List.of("--kinds", "slow,levels", "--quick", "--sizes", "2"));
 
     assertThat(options.kinds()).extracting(Growth::name).containsExactly("levels", "slow");
     assertThat(options.quick()).isTrue();
     assertThatThrownBy(() -> ScaleOptions.parse(List.of("--kinds", "fast")))
-        .isInstanceOf(UsageError.class)
+        .isInstanceOf(UsageException.class)
         .hasMessageContaining("connections, subscriptions");
     assertThatThrownBy(() -> ScaleOptions.parse(List.of("--sizes", "0")))
-        .isInstanceOf(UsageError.class);
+        .isInstanceOf(UsageException.class);
   }
 
   private static List<String> options(Growth kind, int size) {

@@ -45,7 +45,7 @@ final class TableTest {
   }
 
   @Test
-  void a_ratio_is_made_round_by_round_and_only_then_the_median() {
+  void ratios_are_computed_per_round_before_the_median() {
     List<Double> relais = List.of(1.0, 10.0, 6.0);
     List<Double> peer = List.of(2.0, 30.0, 4.0);
 
@@ -80,7 +80,7 @@ final class TableTest {
   }
 
   @Test
-  void who_is_ahead_is_the_peer_with_the_least_cpu_and_never_the_floor() throws IOException {
+  void the_leading_broker_is_the_one_with_the_least_cpu_and_never_the_floor() throws IOException {
     Cell fast = cell("relais", costing(1));
     Cell slow = cell("relais", costing(5));
     Cell nats = cell("nats", costing(4));
@@ -95,7 +95,7 @@ final class TableTest {
   }
 
   @Test
-  void a_broker_that_lacks_something_is_left_out_and_the_row_says_what() throws IOException {
+  void a_broker_that_lacks_a_feature_is_skipped_and_the_row_names_the_feature() throws IOException {
     Scenario exactlyOnce = Scenario.choose(List.of("p2p5-q2")).getFirst();
     Broker nats = new Broker.Nats("nats-server");
 
@@ -107,7 +107,7 @@ final class TableTest {
   }
 
   @Test
-  void every_other_round_goes_the_other_way() {
+  void every_second_round_reverses_the_order_of_brokers() {
     Broker first = new Broker.Nats("nats-server");
     Broker second = new Broker.Mosquitto("mosquitto", Broker.Mosquitto.IN_MEMORY);
 
@@ -243,7 +243,7 @@ final class TableTest {
   }
 
   @Test
-  void what_is_not_a_report_is_refused_with_what_was_printed() {
+  void an_invalid_report_is_rejected_and_the_error_quotes_the_output() {
     assertThatThrownBy(() -> LoadReport.parse("usage: mqttload"))
         .hasMessageContaining("one line of JSON")
         .hasMessageContaining("usage: mqttload");
@@ -264,12 +264,13 @@ final class TableTest {
   }
 
   @Test
-  void a_wrong_command_line_is_told_what_would_be_right() {
+  void usage_errors_say_what_would_be_valid() {
     assertThatThrownBy(() -> Options.parse(List.of("--rounds", "0")))
         .hasMessageContaining("between 1");
     assertThatThrownBy(() -> Options.parse(List.of("--rounds"))).hasMessageContaining("a value");
     assertThatThrownBy(() -> Options.parse(List.of("--fast"))).hasMessageContaining("--help");
-    assertThatThrownBy(() -> Bench.standing("8.8.8.8:1883", Options.parse(List.of()).againstPid()))
+    assertThatThrownBy(
+            () -> Bench.existingBroker("8.8.8.8:1883", Options.parse(List.of()).againstPid()))
         .hasMessageContaining("loopback");
   }
 

@@ -21,18 +21,18 @@ final class Inbox {
 
   private record Kept(Message message, long bytes) {}
 
-  private final Deque<Kept> kept = new ArrayDeque<>();
+  private final Deque<Kept> entries = new ArrayDeque<>();
   private final Deque<String> takenTopics = new ArrayDeque<>();
   private long bytes;
-  private long forgotten;
+  private long discarded;
 
   synchronized void add(Message message) {
     var entry = new Kept(message, 256L + message.topic().length() + message.payload().length);
-    kept.add(entry);
+    entries.add(entry);
     bytes += entry.bytes;
-    while (bytes > BYTES_MAX && kept.size() > 1) {
-      bytes -= kept.remove().bytes;
-      forgotten++;
+    while (bytes > BYTES_MAX && entries.size() > 1) {
+      bytes -= entries.remove().bytes;
+      discarded++;
     }
     notifyAll();
   }
@@ -50,7 +50,7 @@ final class Inbox {
     }
     long end = System.nanoTime() + within.toNanos();
     while (true) {
-      for (Iterator<Kept> all = kept.iterator(); all.hasNext(); ) {
+      for (Iterator<Kept> all = entries.iterator(); all.hasNext(); ) {
         Kept entry = all.next();
         if (Topics.matches(filter, entry.message.topic())) {
           all.remove();
@@ -83,16 +83,16 @@ final class Inbox {
   /// Returns a sentence about discarded messages for an assertion error, or an empty string if none
   /// were discarded.
   synchronized String note() {
-    return forgotten == 0
+    return discarded == 0
         ? ""
         : " The %d oldest messages were discarded, because more than 64 MiB were queued."
-            .formatted(forgotten);
+            .formatted(discarded);
   }
 
   synchronized void clear() {
-    kept.clear();
+    entries.clear();
     takenTopics.clear();
     bytes = 0;
-    forgotten = 0;
+    discarded = 0;
   }
 }

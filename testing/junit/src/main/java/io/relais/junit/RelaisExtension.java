@@ -64,7 +64,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class RelaisExtension
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration BETWEEN_CHECKS = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private final int count;
   private final List<Consumer<RelaisBuilder>> settings = new ArrayList<>();
@@ -257,7 +257,7 @@ public final class RelaisExtension
       if (System.nanoTime() - start > timeout.toNanos() || Thread.currentThread().isInterrupted()) {
         throw failure("%s within %s.".formatted(failureMessage, Units.duration(timeout)), filter);
       }
-      LockSupport.parkNanos(BETWEEN_CHECKS.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }
 

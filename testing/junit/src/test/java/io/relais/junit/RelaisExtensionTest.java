@@ -38,7 +38,7 @@ class RelaisExtensionTest {
                         "authorization: {rules: [{effect: deny, filter: 'home/door'}, {effect: allow, filter: '#'}]}"));
 
     @Test
-    void each_message_is_taken_once_also_if_it_came_before() {
+    void await_message_returns_each_message_once_even_if_it_arrived_earlier() {
       try (Clients clients = clientsOf(relais.uri())) {
         clients
             .connected(MQTT_5)
@@ -57,7 +57,7 @@ class RelaisExtensionTest {
     }
 
     @Test
-    void a_failure_says_why_nothing_came() {
+    void a_timeout_explains_why_no_message_arrived() {
       assertThatThrownBy(() -> relais.awaitMessage("home/#", SHORT_TIMEOUT))
           .isInstanceOf(AssertionError.class)
           .hasMessage("No message to 'home/#' arrived within 200ms.\n  No client is connected.");
@@ -86,7 +86,7 @@ class RelaisExtensionTest {
     }
 
     @Test
-    void the_refusal_of_a_client_without_an_id_outlasts_it() {
+    void a_refused_publish_is_still_explained_after_a_client_without_an_id_disconnects() {
       try (Clients clients = clientsOf(relais.uri())) {
         MqttSocket client = clients.connected(MQTT_5, options -> options.id(""));
         client.sendPublish("home/door", "open", 1, 1).expect(Packet.Puback.class);
@@ -102,7 +102,7 @@ class RelaisExtensionTest {
     }
 
     @Test
-    void a_dropped_client_is_told_nothing_and_its_will_is_published() {
+    void a_dropped_client_gets_no_disconnect_packet_and_its_will_is_published() {
       try (Clients clients = clientsOf(relais.uri())) {
         MqttSocket client =
             clients.connected(
@@ -130,7 +130,7 @@ class RelaisExtensionTest {
                         "listeners: [{bind: '127.0.0.1:0', transport: websocket}, {bind: '127.0.0.1:0'}]"));
 
     @Test
-    void they_keep_their_ports_at_a_restart() {
+    void configured_listeners_keep_their_ports_after_a_restart() {
       List<URI> before = relais.node(0).listeners();
 
       relais.restart();
@@ -172,7 +172,7 @@ class RelaisExtensionTest {
     @RegisterExtension final RelaisExtension relais = RelaisExtension.cluster();
 
     @Test
-    void the_others_have_what_a_killed_node_acknowledged() {
+    void surviving_nodes_have_the_messages_that_a_killed_node_acknowledged() {
       try (Clients first = clientsOf(relais.uri());
           Clients last = clientsOf(relais.uris().getLast())) {
         MqttSocket client =

@@ -15,7 +15,7 @@ class SharedBrokerTest {
   @RegisterExtension static final RelaisExtension relais = RelaisExtension.broker();
 
   @RepeatedTest(20)
-  void a_test_gets_no_message_of_the_one_before() throws IOException {
+  void a_test_gets_no_messages_from_the_previous_test() throws IOException {
     relais.expectNoMessage("#", Duration.ofMillis(1));
 
     try (var socket = new Socket(relais.uri().getHost(), relais.port())) {

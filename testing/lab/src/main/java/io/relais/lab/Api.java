@@ -23,11 +23,11 @@ final class Api {
 
   static final int PORT = 18083;
 
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(3);
 
   /// The timeout for signing in. It is long because a password check takes seconds on a busy
   /// machine, and each retry would add to the load.
-  private static final Duration SIGN_IN_MAX = Duration.ofSeconds(30);
+  private static final Duration SIGN_IN_TIMEOUT = Duration.ofSeconds(30);
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -40,10 +40,10 @@ final class Api {
   JsonNode call(Node node, String method, String path, Map<String, ?> body)
       throws IOException, InterruptedException {
     String used = token;
-    HttpResponse<String> response = send(node, method, path, body, ANSWER_MAX);
+    HttpResponse<String> response = send(node, method, path, body, RESPONSE_TIMEOUT);
     if (response.statusCode() == 401) {
       signIn(node, used);
-      response = send(node, method, path, body, ANSWER_MAX);
+      response = send(node, method, path, body, RESPONSE_TIMEOUT);
     }
     return json(response);
   }
@@ -54,7 +54,7 @@ final class Api {
     if (token.equals(refused)) {
       var account = Map.of("username", "admin", "password", PASSWORD);
       token =
-          json(send(node, "POST", "/api/v1/session", account, SIGN_IN_MAX))
+          json(send(node, "POST", "/api/v1/session", account, SIGN_IN_TIMEOUT))
               .path("token")
               .asString();
     }
@@ -66,11 +66,11 @@ final class Api {
 
   /// @throws IOException unless the node is ready
   void requireReady(Node node) throws IOException, InterruptedException {
-    requireSuccess(send(node, "GET", "/health/ready", Map.of(), ANSWER_MAX));
+    requireSuccess(send(node, "GET", "/health/ready", Map.of(), RESPONSE_TIMEOUT));
   }
 
   Instant clock(Node node) throws IOException, InterruptedException {
-    HttpResponse<String> response = send(node, "GET", "/health/live", Map.of(), ANSWER_MAX);
+    HttpResponse<String> response = send(node, "GET", "/health/live", Map.of(), RESPONSE_TIMEOUT);
     String date = response.headers().firstValue("Date").orElseThrow();
     return DateTimeFormatter.RFC_1123_DATE_TIME.parse(date, Instant::from);
   }

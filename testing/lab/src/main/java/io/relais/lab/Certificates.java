@@ -22,45 +22,47 @@ final class Certificates {
   /// The time after which a node has picked up changed certificate files.
   private static final Duration READ_DELAY = Duration.ofSeconds(3);
 
-  private final Path made;
-  private final Path used;
+  private final Path generatedDirectory;
+  private final Path activeDirectory;
 
   /// @param program the `relais` command
   Certificates(Path home, List<String> program) throws IOException {
-    made = home.resolve("certs");
-    used = Files.createDirectory(home.resolve("certs-in-use"));
+    generatedDirectory = home.resolve("certs");
+    activeDirectory = Files.createDirectory(home.resolve("certs-in-use"));
     run(program);
-    hand(TRUSTED, CERTIFICATE, KEY);
+    install(TRUSTED, CERTIFICATE, KEY);
   }
 
   List<String> settings() {
     return List.of(
-        "cluster.tls.ca=" + used.resolve(TRUSTED),
-        "cluster.tls.certificate=" + used.resolve(CERTIFICATE),
-        "cluster.tls.key=" + used.resolve(KEY));
+        "cluster.tls.ca=" + activeDirectory.resolve(TRUSTED),
+        "cluster.tls.certificate=" + activeDirectory.resolve(CERTIFICATE),
+        "cluster.tls.key=" + activeDirectory.resolve(KEY));
   }
 
-  void changeAuthority(List<String> program) throws IOException, InterruptedException {
+  void rotateCa(List<String> program) throws IOException, InterruptedException {
     run(program, "--new-authority");
-    hand(TRUSTED);
+    install(TRUSTED);
     Thread.sleep(READ_DELAY);
-    hand(CERTIFICATE, KEY);
+    install(CERTIFICATE, KEY);
     Thread.sleep(READ_DELAY);
     run(program, "--drop-old-authority");
-    hand(TRUSTED);
+    install(TRUSTED);
   }
 
   private void run(List<String> program, String... options) {
     List<String> command = new ArrayList<>(program);
-    command.addAll(List.of("certs", "--cluster", "lab", "--dir", made.toString()));
+    command.addAll(List.of("certs", "--cluster", "lab", "--dir", generatedDirectory.toString()));
     command.addAll(List.of(options));
     Commands.run(command.toArray(String[]::new));
   }
 
-  private void hand(String... files) throws IOException {
+  private void install(String... files) throws IOException {
     for (String file : files) {
       Files.move(
-          Files.copy(made.resolve(file), used.resolve("new")), used.resolve(file), ATOMIC_MOVE);
+          Files.copy(generatedDirectory.resolve(file), activeDirectory.resolve("new")),
+          activeDirectory.resolve(file),
+          ATOMIC_MOVE);
     }
   }
 }

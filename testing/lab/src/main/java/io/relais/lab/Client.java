@@ -55,7 +55,7 @@ record Client(String role, int number, Options options, History history) {
 
   /// Returns a random [System#nanoTime] at which a client that connects now should drop its
   /// connection.
-  static long leavingNanos() {
+  static long randomDisconnectNanos() {
     int millis = ThreadLocalRandom.current().nextInt(100, 15_000);
     return System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
   }

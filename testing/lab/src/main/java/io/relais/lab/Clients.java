@@ -22,7 +22,7 @@ final class Clients {
   private static final int PUBLISHERS = 4;
   private static final int RETAINED_PER_SECOND = 10;
   private static final Duration RECONNECT = Duration.ofMillis(100);
-  private static final Duration BETWEEN_READS = Duration.ofMillis(200);
+  private static final Duration READ_INTERVAL = Duration.ofMillis(200);
 
   private static final List<String> READ_TOPICS =
       List.of(Topics.KEPT, Topics.RETAINED + "q1", Topics.RETAINED + "q2");
@@ -75,7 +75,7 @@ final class Clients {
   }
 
   /// Lowers the publish rate to [Options#LIGHT_RATE], or restores the normal rate.
-  void goLight(boolean light) {
+  void setLightLoad(boolean light) {
     isLight = light;
   }
 
@@ -114,7 +114,7 @@ final class Clients {
         () -> {
           try {
             visit.run();
-          } catch (Garbled e) {
+          } catch (GarbledException e) {
             client.record(Kind.GARBLED, 0, String.valueOf(e.getMessage()));
           } catch (IOException e) {
             client.record(Kind.NOTE, 0, e.toString());
@@ -131,7 +131,7 @@ final class Clients {
       byte[] payload = Topics.payload(Topics.KEPT, 1);
       client.record(Kind.SENT, 1, Topics.KEPT);
       connection.send(new Packet.Publish(false, 1, true, Topics.KEPT, 1, Properties.NONE, payload));
-      long until = System.nanoTime() + Connection.ANSWER_MAX.toNanos();
+      long until = System.nanoTime() + Connection.RESPONSE_TIMEOUT.toNanos();
       if (connection.receive(until) instanceof Packet.Puback response
           && !response.reason().isError()) {
         client.record(Kind.ACKED, 1, Topics.KEPT);
@@ -156,7 +156,7 @@ final class Clients {
         if (messages == 0) {
           client.record(Kind.MISSED, 0, topic);
         }
-        idle(connection, System.nanoTime() + BETWEEN_READS.toNanos());
+        idle(connection, System.nanoTime() + READ_INTERVAL.toNanos());
       }
     }
   }
@@ -168,7 +168,7 @@ final class Clients {
   private static int readUntil(Class<? extends Packet> response, Connection from, Client client)
       throws IOException {
     int messages = 0;
-    long until = System.nanoTime() + Connection.ANSWER_MAX.toNanos();
+    long until = System.nanoTime() + Connection.RESPONSE_TIMEOUT.toNanos();
     for (Packet next = from.receive(until);
         !response.isInstance(next);
         next = from.receive(until)) {
@@ -207,7 +207,7 @@ final class Clients {
     client.record(Kind.SENT, number, Topics.WILLS);
     Connection connection = client.connect(builder);
     try (connection) {
-      idle(connection, Client.leavingNanos());
+      idle(connection, Client.randomDisconnectNanos());
     } finally {
       client.record(Kind.DIED, number, Topics.WILLS);
     }

@@ -119,7 +119,7 @@ final class Cluster {
   }
 
   /// Starts the cluster, and waits until all nodes are ready.
-  void create(Threads threads) throws IOException, InterruptedException, Stuck {
+  void create(Threads threads) throws IOException, InterruptedException, StuckException {
     for (Node node : nodes) {
       threads.repeat(node + " supervisor", WATCH, node::supervise);
       Set<String> raised = new HashSet<>();
@@ -133,12 +133,12 @@ final class Cluster {
 
   /// Adds and starts the non-voting nodes, and waits until all nodes are ready. The voters must be
   /// running.
-  void addNonVoters() throws IOException, InterruptedException, Stuck {
+  void addNonVoters() throws IOException, InterruptedException, StuckException {
     awaitReady(voters());
     for (Node node : nodes.subList(voters().size(), nodes.size())) {
       var member =
           Map.of("id", node.name(), "address", peerAddress(node.number()), "voting", false);
-      insist(node + " is not added", () -> api.call(leading(), "POST", "/api/v1/nodes", member));
+      retry(node + " is not added", () -> api.call(findLeader(), "POST", "/api/v1/nodes", member));
       node.start();
       awaitReady(List.of(node));
     }
@@ -160,9 +160,9 @@ final class Cluster {
         .forEach(name -> history.record(node.name(), Kind.ALARM, 0, name));
   }
 
-  void awaitReady(List<Node> awaitedNodes) throws InterruptedException, Stuck {
+  void awaitReady(List<Node> awaitedNodes) throws InterruptedException, StuckException {
     for (Node node : awaitedNodes) {
-      insist(
+      retry(
           node + " is not ready",
           () -> {
             api.requireReady(node);
@@ -172,8 +172,8 @@ final class Cluster {
   }
 
   /// Waits until a node's output after position `from` contains `words`.
-  void awaitOutput(Node node, long from, String words) throws InterruptedException, Stuck {
-    insist(
+  void awaitOutput(Node node, long from, String words) throws InterruptedException, StuckException {
+    retry(
         node + " does not say '" + words + "'",
         () -> {
           if (!node.outputFrom(from).contains(words)) {
@@ -188,11 +188,11 @@ final class Cluster {
     return api.clock(node);
   }
 
-  Node leader() throws InterruptedException, Stuck {
-    return insist("there is no leader", this::leading);
+  Node leader() throws InterruptedException, StuckException {
+    return retry("there is no leader", this::findLeader);
   }
 
-  private Node leading() throws IOException, InterruptedException {
+  private Node findLeader() throws IOException, InterruptedException {
     JsonNode members = api.get(nodes.getFirst(), "/api/v1/nodes").path("items");
     for (JsonNode member : members) {
       if (member.path("role").asString().equals("leader")) {
@@ -202,23 +202,25 @@ final class Cluster {
     throw new IOException("n1 shows " + members);
   }
 
-  void finalizeUpgrade() throws InterruptedException, Stuck {
-    insist(
+  void finalizeUpgrade() throws InterruptedException, StuckException {
+    retry(
         "the upgrade is not finalized",
-        () -> api.call(leading(), "PUT", "/api/v1/cluster/finalize", Map.of()));
+        () -> api.call(findLeader(), "PUT", "/api/v1/cluster/finalize", Map.of()));
   }
 
-  private <T> T insist(String failure, Attempt<T> attempt) throws InterruptedException, Stuck {
+  private <T> T retry(String failure, Attempt<T> attempt)
+      throws InterruptedException, StuckException {
     long end = System.nanoTime() + READY_MAX.toNanos();
     while (true) {
       try {
         return attempt.run();
       } catch (IOException e) {
-        if (history.ask(checker -> checker.count(Violation.Rule.STOPPED)) > 0) {
-          throw new Stuck(failure + ", and a node has stopped");
+        if (history.query(checker -> checker.count(Violation.Rule.STOPPED)) > 0) {
+          throw new StuckException(failure + ", and a node has stopped");
         }
         if (System.nanoTime() > end) {
-          throw new Stuck("%s after %d s: %s".formatted(failure, READY_MAX.toSeconds(), e));
+          throw new StuckException(
+              "%s after %d s: %s".formatted(failure, READY_MAX.toSeconds(), e));
         }
         Thread.sleep(RETRY);
       }

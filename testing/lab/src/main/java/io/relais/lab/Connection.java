@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the thread of its client.
 final class Connection implements AutoCloseable {
   /// The response timeout, after which a client switches to another node.
-  static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+  static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
   static final int KEEP_ALIVE_SECONDS = 5;
 
-  private static final int DIAL_MILLIS = 1_500;
+  private static final int CONNECT_TIMEOUT_MILLIS = 1_500;
   private static final Duration PING = Duration.ofSeconds(1);
 
   private final String node;
@@ -34,7 +34,7 @@ final class Connection implements AutoCloseable {
   private final DataInputStream in;
   private final boolean isSessionPresent;
   private long sentNanos;
-  private long heardNanos = System.nanoTime();
+  private long receivedNanos = System.nanoTime();
 
   /// Connects, and waits until the node has accepted the client.
   Connection(int node, Packet.Connect connect) throws IOException {
@@ -45,10 +45,11 @@ final class Connection implements AutoCloseable {
       // so that closing resets the connection, as if the client had crashed
       socket.setSoLinger(true, 0);
       socket.setSendBufferSize(1 << 20); // so that sending never blocks
-      socket.connect(new InetSocketAddress(Network.address(node), Cluster.MQTT_PORT), DIAL_MILLIS);
+      socket.connect(
+          new InetSocketAddress(Network.address(node), Cluster.MQTT_PORT), CONNECT_TIMEOUT_MILLIS);
       in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
       send(connect);
-      switch (read(ANSWER_MAX.toNanos())) {
+      switch (read(RESPONSE_TIMEOUT.toNanos())) {
         case null -> throw new IOException(this.node + " does not answer CONNECT");
         case Packet.Connack(boolean present, ReasonCode reason, Properties _) -> {
           if (reason != ReasonCode.SUCCESS) {
@@ -94,7 +95,7 @@ final class Connection implements AutoCloseable {
   @Nullable Packet receive(long untilNanos) throws IOException {
     while (true) {
       long now = System.nanoTime();
-      if (now - heardNanos > ANSWER_MAX.toNanos()) {
+      if (now - receivedNanos > RESPONSE_TIMEOUT.toNanos()) {
         throw new IOException(node + " is silent");
       }
       if (now - sentNanos > PING.toNanos()) {
@@ -125,18 +126,18 @@ final class Connection implements AutoCloseable {
     if (first < 0) {
       throw new EOFException(node + " has closed the connection");
     }
-    socket.setSoTimeout((int) ANSWER_MAX.toMillis());
+    socket.setSoTimeout((int) RESPONSE_TIMEOUT.toMillis());
     try {
       Packet packet = Wire.read(first, in, version);
-      heardNanos = System.nanoTime();
+      receivedNanos = System.nanoTime();
       return packet;
     } catch (RuntimeException | AssertionError e) {
-      throw new Garbled("a malformed packet from " + node + ": " + e);
+      throw new GarbledException("a malformed packet from " + node + ": " + e);
     }
   }
 
-  Garbled unexpected(Packet packet) {
-    return new Garbled("an unexpected " + packet + " from " + node);
+  GarbledException unexpected(Packet packet) {
+    return new GarbledException("an unexpected " + packet + " from " + node);
   }
 
   @Override

@@ -41,10 +41,10 @@ enum Fault {
 
   /// Whether the fault stops or pauses processes, or is a rolling fault (see [#isRolling]). A round
   /// has at most one such fault.
-  final boolean endsNodes;
+  final boolean stopsNodes;
 
   Fault(boolean stopsNodes) {
-    this.endsNodes = stopsNodes;
+    this.stopsNodes = stopsNodes;
   }
 
   /// Returns the faults that can be repeated, which are all except [#UPGRADE].

@@ -45,7 +45,7 @@ final class History implements AutoCloseable {
     record(actor, Kind.NOTE, 0, text);
   }
 
-  synchronized <T> T ask(Function<Checker, T> query) {
+  synchronized <T> T query(Function<Checker, T> query) {
     return query.apply(checker);
   }
 

@@ -66,7 +66,7 @@ final class Injector {
   /// Injects a fault.
   ///
   /// @return a description of what was done
-  String inject(Fault fault) throws IOException, InterruptedException, Stuck {
+  String inject(Fault fault) throws IOException, InterruptedException, StuckException {
     List<Node> victims = victims();
     Node victim = victims.getFirst();
     var procedures = new Procedures(cluster, program, leader);
@@ -81,7 +81,7 @@ final class Injector {
       case POWER_CUT_ALL -> cutPower(victims, ENDLESS_SYNC);
       case LOST_DATA -> loseData(victim);
       case UNPLUG ->
-          damage(Damage.cut(touches(victim)), "cuts " + told(victim) + " off from everybody");
+          damage(Damage.cut(touches(victim)), "cuts " + describe(victim) + " off from everybody");
       case PARTITION -> partition(voters(victims, cluster.voters().size() / 2));
       case PARTIAL_PARTITION -> cutLink(victim, victims.get(1));
       case ONE_WAY -> cutOneWay(victim);
@@ -97,7 +97,7 @@ final class Injector {
       case UPGRADE -> procedures.upgrade(options.previousProgram());
       case MOVE -> procedures.move(random.nextBoolean() ? victims : List.of(victim));
       case LOST_MAJORITY -> procedures.loseMajority();
-      case NEW_AUTHORITY -> procedures.changeAuthority();
+      case NEW_AUTHORITY -> procedures.rotateCa();
       case BIT_FLIP -> sicknesses.flipBit(victim, victims.get(1));
       case SNAPSHOTS -> sicknesses.restoreSnapshots(victim);
       case DNS_OUTAGE -> sicknesses.failDns(leader);
@@ -136,25 +136,25 @@ final class Injector {
     return from.stream().filter(cluster.voters()::contains).limit(count).toList();
   }
 
-  private String told(Node node) {
+  private String describe(Node node) {
     return node == leader ? node + " (leader)" : node.name();
   }
 
-  private String told(List<Node> nodes) {
-    return nodes.stream().map(this::told).collect(Collectors.joining(", "));
+  private String describe(List<Node> nodes) {
+    return nodes.stream().map(this::describe).collect(Collectors.joining(", "));
   }
 
   // ---- processes
 
   private String kill(List<Node> nodes) throws IOException, InterruptedException {
-    expectEnd(nodes);
+    expectExit(nodes);
     Node.kill(nodes);
     nodes.forEach(node -> repairs.push(node::start));
-    return "kills " + told(nodes);
+    return "kills " + describe(nodes);
   }
 
   /// Records that the kill counts as effective if at least one of the nodes is running.
-  private void expectEnd(List<Node> nodes) throws IOException {
+  private void expectExit(List<Node> nodes) throws IOException {
     boolean any = false;
     for (Node node : nodes) {
       any |= node.isRunning();
@@ -168,7 +168,7 @@ final class Injector {
     for (int i = 0; i < 3; i++) {
       interruptStart(node);
     }
-    return "kills " + told(node) + ", and three more times while it starts";
+    return "kills " + describe(node) + ", and three more times while it starts";
   }
 
   private void interruptStart(Node node) throws IOException, InterruptedException {
@@ -185,26 +185,26 @@ final class Injector {
     node.signal("STOP");
     effect = () -> !node.isRunning();
     repairs.push(() -> node.signal("CONT"));
-    return "pauses " + told(node);
+    return "pauses " + describe(node);
   }
 
   private String cutPower(List<Node> nodes, Duration lastSyncs)
       throws IOException, InterruptedException {
     if (options.weakening == Weakening.NO_SYNC) {
       awaitUnsyncedAcks(nodes);
-      expectEnd(nodes);
+      expectExit(nodes);
       Node.cutPower(nodes, FaultyDisk.Remains.STRICT, random);
     } else {
       nodes.forEach(node -> node.disk().slowSyncs(lastSyncs));
       Thread.sleep(random.nextInt(1_000, 2_000));
-      expectEnd(nodes);
+      expectExit(nodes);
       Node.cutPower(nodes, random);
     }
     for (Node node : nodes) {
       node.disk().slowSyncs(Duration.ZERO);
       repairs.push(node::start);
     }
-    return "cuts the power of " + told(nodes);
+    return "cuts the power of " + describe(nodes);
   }
 
   /// Makes syncs hang until more messages have been acknowledged than could have been in flight
@@ -238,17 +238,17 @@ final class Injector {
   }
 
   private long acks() {
-    return client.history().ask(checker -> checker.statistics().count(Event.Kind.ACKED));
+    return client.history().query(checker -> checker.statistics().count(Event.Kind.ACKED));
   }
 
   private String loseData(Node node) throws IOException, InterruptedException {
     kill(List.of(node));
     node.replaceDisk();
     if (random.nextBoolean()) {
-      return "gives " + told(node) + " an empty disk";
+      return "gives " + describe(node) + " an empty disk";
     }
     interruptStart(node);
-    return "gives " + told(node) + " an empty disk, and kills it while it starts";
+    return "gives " + describe(node) + " an empty disk, and kills it while it starts";
   }
 
   // ---- the network
@@ -272,13 +272,13 @@ final class Injector {
     Set<Integer> side = minority.stream().map(Node::number).collect(Collectors.toSet());
     return damage(
         cutBetweenNodes((from, to) -> side.contains(from) != side.contains(to)),
-        "cuts " + told(minority) + " off from the other nodes");
+        "cuts " + describe(minority) + " off from the other nodes");
   }
 
   private String cutLink(Node node, Node other) {
     return damage(
         Damage.cut(touches(node).and(touches(other))),
-        "cuts the link between " + told(node) + " and " + told(other));
+        "cuts the link between " + describe(node) + " and " + describe(other));
   }
 
   private String cutOneWay(Node node) {
@@ -286,19 +286,19 @@ final class Injector {
     return damage(
         cutBetweenNodes((from, to) -> (dropsInbound ? to : from) == node.number()),
         dropsInbound
-            ? "drops what the other nodes send to " + told(node)
-            : "drops what " + told(node) + " sends to the other nodes");
+            ? "drops what the other nodes send to " + describe(node)
+            : "drops what " + describe(node) + " sends to the other nodes");
   }
 
   private String blockPort(Node node) {
     return damage(
         Damage.cut((_, to) -> to == node.number()).onlyTo(cluster.peerPort(node.number())),
-        "blocks the cluster port of " + told(node));
+        "blocks the cluster port of " + describe(node));
   }
 
   private String impair(Node node, int lossPercent, int delayMillis) {
     boolean isEverywhere = random.nextBoolean();
-    String packets = isEverywhere ? "all packets" : "the packets of " + told(node);
+    String packets = isEverywhere ? "all packets" : "the packets of " + describe(node);
     return damage(
         new Damage(isEverywhere ? (_, _) -> true : touches(node))
             .losing(lossPercent)
@@ -319,12 +319,12 @@ final class Injector {
   private String slowDisk(Node node) {
     int millis = random.nextInt(100, 3_000);
     slowSyncs(node, Duration.ofMillis(millis));
-    return "makes each sync of %s take %d ms".formatted(told(node), millis);
+    return "makes each sync of %s take %d ms".formatted(describe(node), millis);
   }
 
   private String hangDisk(Node node) {
     slowSyncs(node, Duration.ofHours(1));
-    return "lets the syncs of " + told(node) + " hang";
+    return "lets the syncs of " + describe(node) + " hang";
   }
 
   private void slowSyncs(Node node, Duration syncDuration) {
@@ -342,7 +342,7 @@ final class Injector {
     long outputPosition = node.outputBytes();
     disk(node).free((long) mebibytes << 20);
     effect = () -> node.outputFrom(outputPosition).contains("MiB free");
-    return "leaves %d MiB free on the disk of %s".formatted(mebibytes, told(node));
+    return "leaves %d MiB free on the disk of %s".formatted(mebibytes, describe(node));
   }
 
   private String failDisk(Node node) {
@@ -358,7 +358,7 @@ final class Injector {
       disk(node).failWrites(error, 0);
     }
     return "lets the %s of %s fail with %s"
-        .formatted(isSync ? "syncs" : "writes", told(node), error);
+        .formatted(isSync ? "syncs" : "writes", describe(node), error);
   }
 
   private String moveClock(Node node) throws IOException, InterruptedException {
@@ -370,6 +370,6 @@ final class Injector {
     repairs.push(() -> node.setClock(0));
     effect =
         () -> Duration.between(Instant.now(), cluster.clock(node)).abs().toSeconds() > seconds / 2;
-    return "moves the clock of %s by %+d s".formatted(told(node), ahead);
+    return "moves the clock of %s by %+d s".formatted(describe(node), ahead);
   }
 }

@@ -22,7 +22,7 @@ final class Lab {
   static final String NAME = "lab";
 
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
-  private static final Duration BETWEEN_HINTS = Duration.ofSeconds(10);
+  private static final Duration HINT_INTERVAL = Duration.ofSeconds(10);
   private static final Duration EFFECT_MAX = Duration.ofSeconds(30);
   private static final int HINTS_MAX = 9;
 
@@ -54,7 +54,7 @@ final class Lab {
   void start() throws IOException, InterruptedException {
     try {
       cluster.create(threads);
-    } catch (Stuck e) {
+    } catch (StuckException e) {
       throw new IOException(
           "The cluster does not start: %s. This is the output of n1:%n%s"
               .formatted(e.getMessage(), cluster.nodes().getFirst().tail()),
@@ -64,12 +64,12 @@ final class Lab {
     awaitClients("subscribe", clients::areSubscribed);
     clients.startOthers();
     awaitClients(
-        "publish", () -> history.ask(checker -> checker.statistics().count(Kind.READ) > 0));
+        "publish", () -> history.query(checker -> checker.statistics().count(Kind.READ) > 0));
   }
 
   private void awaitClients(String action, BooleanSupplier haveSucceeded)
       throws IOException, InterruptedException {
-    for (int i = 1; !await(BETWEEN_HINTS, haveSucceeded); i++) {
+    for (int i = 1; !await(HINT_INTERVAL, haveSucceeded); i++) {
       String hint = "The clients cannot " + action + ". " + clients.lastFailure();
       if (i == HINTS_MAX) {
         throw new IOException(hint + ". Check that your settings allow them to use lab/#");
@@ -86,14 +86,14 @@ final class Lab {
     history.note(NAME, "seed " + plan.seed());
     out.printf("Round %d, seed %d: %s%n", round, plan.seed(), plan.names());
     try {
-      disturb(plan);
+      injectFaults(plan);
       if (hasFailed()) {
         return false;
       }
       cluster.awaitReady(cluster.nodes());
       for (Node node : cluster.nodes()) {
         if (node.hasReportedDamage() && !plan.faults().contains(Fault.BIT_FLIP)) {
-          throw new Stuck(node + " has taken its intact data for damaged");
+          throw new StuckException(node + " has taken its intact data for damaged");
         }
       }
       history.record(NAME, Kind.DUE, round, "");
@@ -102,7 +102,7 @@ final class Lab {
         return false; // record no deadline, because the remaining messages may still be in flight
       }
       history.record(NAME, Kind.DEADLINE, round, "");
-    } catch (Stuck e) {
+    } catch (StuckException e) {
       history.record(NAME, Kind.STUCK, round, String.valueOf(e.getMessage()));
     }
     threads.requireAllRunning();
@@ -111,7 +111,7 @@ final class Lab {
         throw new IOException(node + " uses its disk in a way that the lab cannot simulate");
       }
     }
-    Statistics.Round measured = history.ask(checker -> checker.statistics().rounds().getLast());
+    Statistics.Round measured = history.query(checker -> checker.statistics().rounds().getLast());
     out.printf(
         Locale.ROOT,
         "           Gap %.1f s, wait %.1f s, recovery %.1f s.%n",
@@ -124,21 +124,21 @@ final class Lab {
   /// Waits for the due messages for as long as the backlog keeps shrinking. The load is reduced
   /// meanwhile, because subscribers on a machine that is already busy would never catch up.
   private void awaitBacklog() throws IOException, InterruptedException {
-    clients.goLight(true);
-    BooleanSupplier isOver = () -> history.ask(Checker::isSettled) || hasFailed();
+    clients.setLightLoad(true);
+    BooleanSupplier isOver = () -> history.query(Checker::isSettled) || hasFailed();
     boolean shrinks = true;
     while (shrinks && !isOver.getAsBoolean()) {
-      long before = history.ask(Checker::backlog);
+      long before = history.query(Checker::backlog);
       shrinks =
           await(
               options.timeout(),
-              () -> isOver.getAsBoolean() || history.ask(Checker::backlog) < before);
+              () -> isOver.getAsBoolean() || history.query(Checker::backlog) < before);
       Thread.sleep(CHECK_INTERVAL);
     }
-    clients.goLight(false);
+    clients.setLightLoad(false);
   }
 
-  private void disturb(Plan plan) throws IOException, InterruptedException, Stuck {
+  private void injectFaults(Plan plan) throws IOException, InterruptedException, StuckException {
     Node leader = cluster.leader();
     Random random = plan.random();
     Duration step = plan.duration().dividedBy(plan.faults().size());
@@ -147,7 +147,7 @@ final class Lab {
     faulty = true;
     for (Fault fault : plan.faults()) {
       active.push(new Injector(cluster, network, options, program, random, leader, client));
-      tell(active.element().inject(fault));
+      report(active.element().inject(fault));
       if (!fault.isRolling()) {
         await(step, this::hasFailed);
         awaitEffect(fault, active.element(), active.size() == 1);
@@ -156,7 +156,7 @@ final class Lab {
     for (Fault fault : plan.faults().reversed()) {
       active.pop().heal();
       if (!fault.isRolling()) {
-        tell("ends " + fault);
+        report("ends " + fault);
       }
       if (!active.isEmpty()) {
         // the nodes must recover while the earlier fault is still active
@@ -189,15 +189,15 @@ final class Lab {
       throw new IOException(
           "The fault " + fault + " has had no effect" + reason + ", so this run proves nothing");
     }
-    tell("sees no effect of " + fault + " behind the earlier fault");
+    report("sees no effect of " + fault + " behind the earlier fault");
   }
 
-  private void tell(String action) throws IOException {
+  private void report(String action) throws IOException {
     history.note(NAME, action);
-    long seconds = history.ask(checker -> checker.statistics().millis()) / 1_000;
+    long seconds = history.query(checker -> checker.statistics().millis()) / 1_000;
     out.printf(Locale.ROOT, "  %5d s  The lab %s.%n", seconds, action);
     for (Node node : cluster.nodes()) {
-      node.tell(action);
+      node.logAction(action);
     }
   }
 
@@ -205,7 +205,7 @@ final class Lab {
   /// symptoms, so with one, the run continues until the intended violation appears.
   private boolean hasFailed() {
     Weakening bug = options.weakening;
-    return history.ask(
+    return history.query(
         checker -> bug == null ? !checker.violations().isEmpty() : checker.count(bug.breaks) > 0);
   }
 

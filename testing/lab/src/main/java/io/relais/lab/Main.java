@@ -94,7 +94,7 @@ public final class Main {
       Runtime.getRuntime().removeShutdownHook(interrupted); // no report if the lab itself fails
     }
     report(history, home, failed == null ? "" : repetition(failed));
-    if (!history.ask(Checker::violations).isEmpty()) {
+    if (!history.query(Checker::violations).isEmpty()) {
       return FAILED; // keep the nodes' data
     }
     lab.clear();
@@ -144,7 +144,7 @@ public final class Main {
     try {
       history.close();
       String report =
-          history.ask(checker -> Report.of(List.of(checker)))
+          history.query(checker -> Report.of(List.of(checker)))
               + (advice.isEmpty() ? "" : "\n" + advice + "\n");
       out.println();
       out.print(report);

@@ -111,19 +111,19 @@ final class Node {
     if (machine == null) {
       machine = network.boot(number);
     }
-    tell("starts " + name());
+    logAction("starts " + name());
     process = launch(machine, "start");
   }
 
   /// Runs `relais cluster recover` for the stopped node.
-  void recover() throws IOException, InterruptedException, Stuck {
+  void recover() throws IOException, InterruptedException, StuckException {
     Process command;
     synchronized (this) {
-      tell("recovers " + name());
+      logAction("recovers " + name());
       command = launch(Objects.requireNonNull(machine), "cluster", "recover");
     }
     if (!command.waitFor(Cluster.READY_MAX) || command.exitValue() != 0) {
-      throw new Stuck(name() + " cannot be recovered: " + lastLine());
+      throw new StuckException(name() + " cannot be recovered: " + lastLine());
     }
   }
 
@@ -154,7 +154,7 @@ final class Node {
   /// Restarts the node if it has exited on its own, as systemd does.
   synchronized void supervise() throws IOException {
     if (process != null && !process.isAlive()) {
-      recordEnd(process);
+      recordExit(process);
       start();
     }
   }
@@ -172,7 +172,7 @@ final class Node {
     history.record(name(), Kind.ENDANGERED, 0, "");
   }
 
-  private void recordEnd(Process ended) throws IOException {
+  private void recordExit(Process ended) throws IOException {
     history.record(name(), Kind.STOPPED, ended.exitValue(), lastLine());
   }
 
@@ -206,7 +206,7 @@ final class Node {
   }
 
   /// Appends a line about the lab's action to the node's log.
-  synchronized void tell(String action) throws IOException {
+  synchronized void logAction(String action) throws IOException {
     Files.writeString(log, "--- the lab " + action + "\n", CREATE, APPEND);
   }
 
@@ -232,12 +232,13 @@ final class Node {
   }
 
   /// Sends SIGTERM, and waits until the node has exited.
-  void stop() throws IOException, InterruptedException, Stuck {
+  void stop() throws IOException, InterruptedException, StuckException {
     Process stopping = release();
     if (stopping != null) {
       stopping.destroy();
       if (!stopping.waitFor(STOP_MAX)) {
-        throw new Stuck(name() + " still runs " + STOP_MAX.toSeconds() + " s after SIGTERM");
+        throw new StuckException(
+            name() + " still runs " + STOP_MAX.toSeconds() + " s after SIGTERM");
       }
     }
   }
@@ -249,7 +250,7 @@ final class Node {
     Process released = process;
     process = null;
     if (released != null && !released.isAlive()) {
-      recordEnd(released);
+      recordExit(released);
       return null;
     }
     return released;
@@ -282,7 +283,7 @@ final class Node {
       machine.discard();
       machine = null;
     }
-    tell("simulates a " + disk.cut(remains, random));
+    logAction("simulates a " + disk.cut(remains, random));
   }
 
   /// Gives a stopped node an empty disk.

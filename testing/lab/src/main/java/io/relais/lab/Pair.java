@@ -13,7 +13,7 @@ import java.util.List;
 ///
 /// Owner: the pair's thread.
 final class Pair {
-  private static final long BETWEEN_MESSAGES_NANOS = 50_000_000;
+  private static final long MESSAGE_INTERVAL_NANOS = 50_000_000;
   private static final int RETAINED_EACH = 50;
   private static final int MESSAGES = 600;
 
@@ -31,7 +31,7 @@ final class Pair {
     try (Connection publisher = client.connect(client.connecting(client.name() + "-from"));
         Connection subscriber = client.connect(client.connecting(client.name() + "-to"))) {
       subscriber.subscribe(1, List.of(topic));
-      if (!(subscriber.read(Connection.ANSWER_MAX.toNanos()) instanceof Packet.Suback)) {
+      if (!(subscriber.read(Connection.RESPONSE_TIMEOUT.toNanos()) instanceof Packet.Suback)) {
         throw new IOException(subscriber.node() + " sends no Suback");
       }
       client.record(Kind.FOLLOWED, 0, topic);
@@ -40,7 +40,7 @@ final class Pair {
         byte[] payload = Topics.payload(topic, number);
         publisher.send(
             new Packet.Publish(false, 1, retain, topic, number, Properties.NONE, payload));
-        receive(subscriber, System.nanoTime() + BETWEEN_MESSAGES_NANOS);
+        receive(subscriber, System.nanoTime() + MESSAGE_INTERVAL_NANOS);
         publisher.receive(System.nanoTime());
       }
     }

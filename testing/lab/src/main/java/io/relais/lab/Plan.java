@@ -26,7 +26,7 @@ record Plan(long seed, List<Fault> faults) {
     }
     List<Fault> others =
         Fault.all().stream()
-            .filter(candidate -> !candidate.endsNodes && candidate != fault)
+            .filter(candidate -> !candidate.stopsNodes && candidate != fault)
             .toList();
     return new Plan(seed, List.of(others.get(random.nextInt(others.size())), fault));
   }
@@ -35,7 +35,7 @@ record Plan(long seed, List<Fault> faults) {
   /// @throws IllegalArgumentException if a name is unknown, or the faults cannot be combined
   static Plan of(long seed, String names) {
     List<Fault> faults = Arrays.stream(names.split("\\+", -1)).map(Plan::fault).toList();
-    if (faults.stream().filter(fault -> fault.endsNodes).count() > 1
+    if (faults.stream().filter(fault -> fault.stopsNodes).count() > 1
         || faults.size() > 1 && faults.stream().anyMatch(Fault::isRolling)) {
       throw new IllegalArgumentException(
           "The faults %s cannot happen together. Separate them with a comma".formatted(names));

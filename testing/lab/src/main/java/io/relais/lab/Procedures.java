@@ -35,7 +35,7 @@ final class Procedures {
     return nodes;
   }
 
-  String restartInTurn() throws IOException, InterruptedException, Stuck {
+  String restartInTurn() throws IOException, InterruptedException, StuckException {
     for (Node node : followers()) {
       restart(node, program);
     }
@@ -43,7 +43,7 @@ final class Procedures {
     return "has restarted each node with SIGTERM, the leader last";
   }
 
-  String upgrade(List<String> previous) throws IOException, InterruptedException, Stuck {
+  String upgrade(List<String> previous) throws IOException, InterruptedException, StuckException {
     Node first = followers().getFirst();
     restart(first, program);
     restart(first, previous);
@@ -53,7 +53,7 @@ final class Procedures {
   }
 
   private void restart(Node node, List<String> with)
-      throws IOException, InterruptedException, Stuck {
+      throws IOException, InterruptedException, StuckException {
     node.stop();
     node.install(with);
     node.start();
@@ -62,7 +62,7 @@ final class Procedures {
 
   /// Restarts the given nodes at new addresses. The other nodes keep running with the old addresses
   /// in their settings.
-  String move(List<Node> nodes) throws IOException, InterruptedException, Stuck {
+  String move(List<Node> nodes) throws IOException, InterruptedException, StuckException {
     Node.kill(nodes);
     nodes.forEach(cluster::move);
     for (Node node : nodes) {
@@ -74,7 +74,7 @@ final class Procedures {
 
   /// Gives all followers empty disks, and recovers the cluster from the leader. The leader keeps
   /// its disk, because only the leader has every acknowledged message.
-  String loseMajority() throws IOException, InterruptedException, Stuck {
+  String loseMajority() throws IOException, InterruptedException, StuckException {
     Node.kill(cluster.nodes());
     for (Node node : followers()) {
       node.replaceDisk();
@@ -93,13 +93,13 @@ final class Procedures {
 
   /// Replaces the cluster's CA, and then restarts the leader, so that the nodes must open new
   /// connections.
-  String changeAuthority() throws IOException, InterruptedException, Stuck {
-    cluster.certificates().changeAuthority(program);
+  String rotateCa() throws IOException, InterruptedException, StuckException {
+    cluster.certificates().rotateCa(program);
     restart(leader, program);
     return "has changed the authority of the certificates, and restarted " + leader;
   }
 
-  String publishLarge(Node node, Network network, Client client) throws Stuck {
+  String publishLarge(Node node, Network network, Client client) throws StuckException {
     var thin =
         new Damage(
                 (from, to) ->
@@ -120,7 +120,8 @@ final class Procedures {
         }
       }
     } catch (IOException e) {
-      throw new Stuck("a large message does not get through " + node + ": " + e.getMessage());
+      throw new StuckException(
+          "a large message does not get through " + node + ": " + e.getMessage());
     } finally {
       repair.run();
     }

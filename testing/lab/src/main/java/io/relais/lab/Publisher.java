@@ -43,13 +43,13 @@ final class Publisher {
   void visit() throws IOException {
     try (Connection connection = client.resume()) {
       inFlight.resend(this::onRepublish, connection::send);
-      long disconnectNanos = Client.leavingNanos();
+      long disconnectNanos = Client.randomDisconnectNanos();
       long next = System.nanoTime();
       long lastAckNanos = next;
       for (long now = next; now < disconnectNanos; now = System.nanoTime()) {
         if (inFlight.size() == 0) {
           lastAckNanos = now;
-        } else if (now - lastAckNanos > Connection.ANSWER_MAX.toNanos()) {
+        } else if (now - lastAckNanos > Connection.RESPONSE_TIMEOUT.toNanos()) {
           throw new IOException(connection.node() + " does not acknowledge");
         }
         if (now >= next) {

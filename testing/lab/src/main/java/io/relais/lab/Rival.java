@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Rival {
   /// How long to wait for a response on the old connection. A node that knows of the takeover
   /// closes the connection at once, but a node that does not know may be slow to commit.
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final Client client;
   private @Nullable Connection owner;
@@ -39,7 +39,7 @@ final class Rival {
   private void use(Connection old, int number) throws IOException {
     client.record(Kind.USING, number, old.node());
     old.send(new Packet.Publish(false, 1, true, "lab/rival", 1, Properties.NONE, new byte[1]));
-    if (old.receive(System.nanoTime() + ANSWER_MAX.toNanos()) instanceof Packet.Puback ack
+    if (old.receive(System.nanoTime() + RESPONSE_TIMEOUT.toNanos()) instanceof Packet.Puback ack
         && !ack.reason().isError()) {
       client.record(Kind.USED, number, old.node());
     }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 ///
 /// Owner: the thread of the [Lab].
 final class Sicknesses {
-  private static final Duration BETWEEN_SNAPSHOTS = Duration.ofSeconds(3);
+  private static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(3);
   private static final String REPAIRED = "This node is repaired";
 
   private final Cluster cluster;
@@ -35,7 +35,7 @@ final class Sicknesses {
   ///
   /// @param other a second node that may lose its disk at the same time, so that it needs a copy of
   ///   the data
-  String flipBit(Node node, Node other) throws IOException, InterruptedException, Stuck {
+  String flipBit(Node node, Node other) throws IOException, InterruptedException, StuckException {
     node.endanger();
     node.stop();
     long outputPosition = node.outputBytes();
@@ -83,11 +83,11 @@ final class Sicknesses {
 
   /// Restores either one node while the others keep running, or the whole cluster as the manual
   /// describes, starting the node with the newest data first.
-  String restoreSnapshots(Node node) throws IOException, InterruptedException, Stuck {
+  String restoreSnapshots(Node node) throws IOException, InterruptedException, StuckException {
     boolean restoresAll = random.nextBoolean();
     for (Node target : restoresAll ? cluster.nodes() : List.of(node)) {
       target.takeSnapshot();
-      Thread.sleep(BETWEEN_SNAPSHOTS);
+      Thread.sleep(SNAPSHOT_INTERVAL);
     }
     if (!restoresAll) {
       node.stop();
@@ -118,7 +118,7 @@ final class Sicknesses {
   }
 
   /// Kills the leader during a DNS outage, so that the other nodes must elect a leader without DNS.
-  String failDns(Node leader) throws IOException, InterruptedException, Stuck {
+  String failDns(Node leader) throws IOException, InterruptedException, StuckException {
     boolean hangs = random.nextBoolean();
     Node follower = except(leader).getFirst();
     long outputPosition = follower.outputBytes();

@@ -18,7 +18,7 @@ final class Subscriber {
 
   private final Client client;
   private final List<String> filters;
-  private final BooleanSupplier staysAway;
+  private final BooleanSupplier staysOffline;
   private final BitSet unreleased = new BitSet(); // packet IDs of QoS 2 messages that await PUBREL
   private volatile boolean subscribed;
 
@@ -26,7 +26,7 @@ final class Subscriber {
   Subscriber(Client client, String prefix, BooleanSupplier staysOffline) {
     this.client = client;
     this.filters = List.of(prefix + Topics.DATA + "#", prefix + Topics.WILLS);
-    this.staysAway = staysOffline;
+    this.staysOffline = staysOffline;
   }
 
   boolean isSubscribed() {
@@ -34,15 +34,15 @@ final class Subscriber {
   }
 
   void visit() throws IOException {
-    if (staysAway.getAsBoolean()) {
+    if (staysOffline.getAsBoolean()) {
       return;
     }
     try (Connection connection = client.resume()) {
       if (!subscribed) {
         connection.subscribe(2, filters);
       }
-      long disconnectNanos = Client.leavingNanos();
-      while (System.nanoTime() < disconnectNanos && !staysAway.getAsBoolean()) {
+      long disconnectNanos = Client.randomDisconnectNanos();
+      while (System.nanoTime() < disconnectNanos && !staysOffline.getAsBoolean()) {
         Packet packet = connection.receive(System.nanoTime() + CHECK_INTERVAL_NANOS);
         if (packet != null) {
           onPacket(connection, packet);

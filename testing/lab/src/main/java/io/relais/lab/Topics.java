@@ -49,14 +49,15 @@ public final class Topics {
 
   /// Returns the number of a message, after verifying its payload.
   ///
-  /// @throws Garbled if any byte is wrong
-  static int number(String topic, byte[] payload) throws Garbled {
+  /// @throws GarbledException if any byte is wrong
+  static int number(String topic, byte[] payload) throws GarbledException {
     int number = 0;
     for (int i = 0; i < Math.min(payload.length, 9) && payload[i] != ' '; i++) {
       number = number * 10 + payload[i] - '0';
     }
     if (!Arrays.equals(payload, payload(topic, number))) {
-      throw new Garbled("a damaged message of %d bytes on %s".formatted(payload.length, topic));
+      throw new GarbledException(
+          "a damaged message of %d bytes on %s".formatted(payload.length, topic));
     }
     return number;
   }

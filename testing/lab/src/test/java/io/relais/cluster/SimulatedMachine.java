@@ -46,7 +46,7 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
   private final RandomGenerator random;
   private final StoreHealth health;
   private @Nullable EntryApplier entries;
-  private @Nullable HeapTables begun;
+  private @Nullable HeapTables pendingCheckpoint;
   private SimulatedDisk.@Nullable Checkpoint downloaded;
 
   SimulatedMachine(
@@ -74,7 +74,7 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
   public PeerView connect(Peers.Duties duties, ClusterAddresses addresses) {
     PeerChecks checks = surroundings.connect(duties);
     checks.whenFound(addresses::onFound);
-    addresses.followBy(checks::setMembers);
+    addresses.setListener(checks::setMembers);
     return surroundings.peers();
   }
 
@@ -178,12 +178,12 @@ final class SimulatedMachine implements Machine, CheckpointStorage {
 
   @Override
   public void begin(Tables tables) {
-    begun = SimulatedDisk.copyOf(disk.tables);
+    pendingCheckpoint = SimulatedDisk.copyOf(disk.tables);
   }
 
   @Override
   public void finish(Position at) {
-    disk.checkpoint = new SimulatedDisk.Checkpoint(at, requireNonNull(begun));
+    disk.checkpoint = new SimulatedDisk.Checkpoint(at, requireNonNull(pendingCheckpoint));
   }
 
   @Override

@@ -215,9 +215,9 @@ public final class SteppedStore {
   /// Describes what the node is waiting for, if it has not joined yet.
   public String waitsFor() {
     StartDiagnosis.Situation situation = member.situation(null);
-    return situation.own() == null
+    return situation.membership() == null
         ? situation.search()
-        : situation.own().phase() + " " + Objects.toString(situation.log(), "");
+        : situation.membership().phase() + " " + Objects.toString(situation.log(), "");
   }
 
   /// Returns the digest and records that must be identical on all nodes that have applied the same

@@ -62,7 +62,7 @@ class CheckerTest {
   }
 
   @Test
-  void one_member_of_a_group_is_enough_and_their_order_is_free() {
+  void a_shared_group_needs_delivery_to_only_one_member_in_any_order() {
     Checker checker =
         after(
             "group/g1 subscribed 0",
@@ -129,7 +129,7 @@ class CheckerTest {
   }
 
   @Test
-  void an_acknowledged_retained_message_must_be_there() {
+  void an_acknowledged_retained_message_must_be_delivered_to_a_later_subscriber() {
     String acked = "writer1 acked 1" + RETAINED;
     String reading = "reader1 reading 0" + RETAINED;
     String missed = "reader1 missed 0" + RETAINED;
@@ -139,7 +139,7 @@ class CheckerTest {
   }
 
   @Test
-  void a_connection_may_not_use_a_session_after_the_next_one_has_it() {
+  void a_connection_may_not_use_a_session_after_a_takeover() {
     String first = "rival1 connected 0 n1";
     String second = "rival1 connected 1 n2";
 
@@ -149,7 +149,7 @@ class CheckerTest {
   }
 
   @Test
-  void a_session_must_be_there_from_the_second_connack_on() {
+  void a_session_must_be_present_from_the_second_connack_on() {
     assertThat(broken("s1 connected 0 n1", "s1 connected 1 n2", "s1 connected 0 n3"))
         .containsExactly(Rule.SESSION);
   }

@@ -15,7 +15,7 @@ class PlanTest {
   }
 
   @Test
-  void the_seed_and_the_names_of_a_round_repeat_it() {
+  void a_round_can_be_reproduced_from_its_seed_and_fault_names() {
     for (long seed = 0; seed < 1_000; seed++) {
       Plan plan = Plan.of(seed);
 

@@ -55,7 +55,7 @@ class BuildTest {
   }
 
   @Test
-  void resources_follow_their_sources() throws Exception {
+  void resources_are_updated_and_deleted_with_their_sources() throws Exception {
     write("m/lib/src/main/resources/a.txt", "second");
     Files.delete(root.resolve("m/lib/src/main/resources/b.txt"));
 
@@ -65,7 +65,7 @@ class BuildTest {
   }
 
   @Test
-  void a_changed_pom_is_resolved_until_maven_succeeds() throws Exception {
+  void a_changed_pom_is_resolved_again_after_maven_fails() throws Exception {
     write("m/lib/pom.xml", "changed");
     Path broken = write("broken", "");
     assertThatThrownBy(this::callsOfABuild).hasMessage("the POM is broken");

@@ -21,7 +21,7 @@ class SourceSetTest {
   @TempDir private Path root;
 
   @Test
-  void new_code_and_private_members_compile_one_file() throws Exception {
+  void changing_method_bodies_or_private_members_recompiles_only_that_file() throws Exception {
     write("lib/A", "class A { int size() { return 1; } }");
     write("app/B", "class B { int size = new A().size(); }");
     build();
@@ -35,7 +35,7 @@ class SourceSetTest {
   }
 
   @Test
-  void a_constant_reaches_those_that_are_computed_from_it() throws Exception {
+  void a_changed_constant_recompiles_the_files_that_depend_on_it_transitively() throws Exception {
     write("lib/A", "class A { static final int X = 1; }");
     write("lib/B", "class B { static final int Y = A.X + 1; }");
     write("app/C", "class C { int z = B.Y; }");
@@ -48,7 +48,7 @@ class SourceSetTest {
   }
 
   @Test
-  void a_new_overload_reaches_a_caller_that_never_names_its_class() throws Exception {
+  void a_new_overload_recompiles_a_caller_that_never_names_its_class() throws Exception {
     write("lib/A", "class A { void take(long n) {} }");
     write("lib/B", "class B extends A {}");
     write("lib/C", "class C { static java.util.List<B> all; }");
@@ -74,7 +74,7 @@ class SourceSetTest {
   }
 
   @Test
-  void a_new_class_hides_one_of_the_jdk() throws Exception {
+  void a_new_class_that_shadows_a_jdk_class_recompiles_its_users() throws Exception {
     write("app/A", "class A { Object made = new Thread(); }");
     build();
 
@@ -132,7 +132,7 @@ class SourceSetTest {
   }
 
   @Test
-  void an_edit_that_is_taken_back_after_a_failed_build_leaves_nothing() throws Exception {
+  void reverting_an_edit_after_a_failed_build_leaves_no_stale_classes() throws Exception {
     write("lib/A", "class A { int n = 1; }");
     write("lib/B", "class B {}");
     write("app/C", "class C extends B {}");
@@ -148,7 +148,7 @@ class SourceSetTest {
   }
 
   @Test
-  void constants_that_depend_on_each_other_end() throws Exception {
+  void the_build_terminates_when_constants_depend_on_each_other() throws Exception {
     write("lib/A", "class A { static final int X = 1; }");
     write("lib/B", "class B { static final int Y = A.X + 1; }");
     build();
@@ -159,7 +159,7 @@ class SourceSetTest {
   }
 
   @Test
-  void a_deleted_class_file_comes_back() throws Exception {
+  void a_deleted_class_file_is_rebuilt() throws Exception {
     write("lib/A", "class A { class Inner {} }");
     build();
 

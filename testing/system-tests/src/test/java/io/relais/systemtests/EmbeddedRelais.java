@@ -77,7 +77,7 @@ public final class EmbeddedRelais
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private Run run;
   private boolean closed;
-  private boolean isOfClass;
+  private boolean isClassScoped;
 
   private EmbeddedRelais(Extensions extensions, String... settings) {
     this(extensions, TenantRun.isActive(), settings);
@@ -266,7 +266,7 @@ public final class EmbeddedRelais
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    isOfClass = true;
+    isClassScoped = true;
   }
 
   /// Restarts the node with tenants for the second run of [AlsoInTenant], because a node in a
@@ -292,7 +292,7 @@ public final class EmbeddedRelais
 
   @Override
   public void afterEach(ExtensionContext context) {
-    if (isOfClass) {
+    if (isClassScoped) {
       closeOpened();
     } else {
       close();

@@ -45,7 +45,7 @@ class TranscriptTest {
   }
 
   @Test
-  void the_line_that_differs_is_told(Clients clients) {
+  void a_failure_reports_the_line_that_differs(Clients clients) {
     Transcript wrong =
         Transcript.of(
             """

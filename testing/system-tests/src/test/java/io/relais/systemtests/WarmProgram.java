@@ -29,8 +29,8 @@ import picocli.CommandLine;
 ///
 /// Owner: the test's thread.
 public final class WarmProgram implements AutoCloseable {
-  private static final String BETWEEN_WORDS = "\0";
-  private static final String BEFORE_CODE = "\0ended with ";
+  private static final String WORD_SEPARATOR = "\0";
+  private static final String EXIT_CODE_PREFIX = "\0ended with ";
 
   public record Ended(int code, String output) {}
 
@@ -74,7 +74,7 @@ public final class WarmProgram implements AutoCloseable {
   }
 
   public Ended run(List<String> arguments, Duration timeout) throws IOException {
-    process.outputWriter(UTF_8).append(String.join(BETWEEN_WORDS, arguments) + "\n").flush();
+    process.outputWriter(UTF_8).append(String.join(WORD_SEPARATOR, arguments) + "\n").flush();
     CompletableFuture<Void> limit =
         CompletableFuture.runAsync(
             process.toHandle()::destroy,
@@ -83,8 +83,8 @@ public final class WarmProgram implements AutoCloseable {
       var output = new StringJoiner("\n");
       BufferedReader lines = process.inputReader(UTF_8);
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        if (line.startsWith(BEFORE_CODE)) {
-          return new Ended(Integer.parseInt(line.replace(BEFORE_CODE, "")), output.toString());
+        if (line.startsWith(EXIT_CODE_PREFIX)) {
+          return new Ended(Integer.parseInt(line.replace(EXIT_CODE_PREFIX, "")), output.toString());
         }
         output.add(line);
       }
@@ -110,9 +110,9 @@ public final class WarmProgram implements AutoCloseable {
       var lines = new BufferedReader(new InputStreamReader(System.in, UTF_8));
       System.setIn(InputStream.nullInputStream());
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        String[] arguments = line.split(BETWEEN_WORDS, -1);
+        String[] arguments = line.split(WORD_SEPARATOR, -1);
         var command = (CommandLine) parser.invoke(null, (Object) arguments);
-        System.out.println(BEFORE_CODE + command.execute(arguments));
+        System.out.println(EXIT_CODE_PREFIX + command.execute(arguments));
       }
     }
   }

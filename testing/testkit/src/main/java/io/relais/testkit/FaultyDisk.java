@@ -414,7 +414,7 @@ public final class FaultyDisk {
       }
     }
     if (remains == Remains.HOLES) {
-      int holes = punch(bytes, durable, random);
+      int holes = punchHoles(bytes, durable, random);
       Files.write(to, bytes, StandardOpenOption.APPEND);
       losses.add("  of which all others remain, but for %d pages".formatted(holes));
       return;
@@ -469,7 +469,7 @@ public final class FaultyDisk {
   /// Zeroes random pages of `bytes`, and returns the number of zeroed pages.
   ///
   /// @param start the position of these bytes in the file
-  private static int punch(byte[] bytes, long start, Random random) {
+  private static int punchHoles(byte[] bytes, long start, Random random) {
     int holes = 0;
     for (long page = start / PAGE_BYTES; page * PAGE_BYTES < start + bytes.length; page++) {
       if (random.nextBoolean()) {

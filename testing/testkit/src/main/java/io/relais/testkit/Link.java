@@ -66,7 +66,7 @@ public record Link(InputStream in, OutputStream out, Closeable cut, Closeable cl
   ///
   /// @param subprotocols the subprotocols to offer, in this order
   public Link webSocket(String host, String path, List<String> subprotocols) throws IOException {
-    return WebSocketClient.shake(this, host, path, subprotocols, List.of()).asLink();
+    return WebSocketClient.handshake(this, host, path, subprotocols, List.of()).asLink();
   }
 
   private static Socket dial(InetSocketAddress to) throws IOException {

@@ -26,14 +26,14 @@ public final class MosquittoProcess implements BrokerUnderTest {
             "mosquitto",
             List.of("mosquitto", "-p", String.valueOf(tcp.getPort())),
             Path.of(System.getProperty("java.io.tmpdir")),
-            MosquittoProcess::saysReady);
+            MosquittoProcess::isReadyLine);
     process.awaitReady();
     return new MosquittoProcess(process, tcp);
   }
 
   /// Whether this line of mosquitto's output says that it is listening. Only the end of the line is
   /// matched, because an earlier line may also contain "running".
-  public static boolean saysReady(String line) {
+  public static boolean isReadyLine(String line) {
     return line.endsWith(" running");
   }
 

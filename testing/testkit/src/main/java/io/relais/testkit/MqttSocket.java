@@ -60,7 +60,7 @@ public final class MqttSocket implements AutoCloseable {
   private final Link link;
   private final ProtocolVersion version;
   private final BlockingQueue<Event> events = new LinkedBlockingQueue<>(UNREAD_MAX);
-  private final Deque<Packet> aside = new ArrayDeque<>();
+  private final Deque<Packet> deferred = new ArrayDeque<>();
   private final List<String> trace = new ArrayList<>();
   private Duration timeout = TIMEOUT;
   private @Nullable Closed closed;
@@ -241,7 +241,7 @@ public final class MqttSocket implements AutoCloseable {
 
   /// Returns the next packet, or null if the server has closed the connection.
   public @Nullable Packet expectPacketOrClosed() {
-    Packet waiting = aside.poll();
+    Packet waiting = deferred.poll();
     return waiting != null ? waiting : nextOrEnd("a packet or the end", timeout);
   }
 
@@ -293,8 +293,9 @@ public final class MqttSocket implements AutoCloseable {
   }
 
   public void expectClosed(Duration within) {
-    if (!aside.isEmpty()) {
-      throw failure("expected the end, yet " + PacketText.of(aside.element(), version) + " came");
+    if (!deferred.isEmpty()) {
+      throw failure(
+          "expected the end, yet " + PacketText.of(deferred.element(), version) + " came");
     }
     Packet packet = nextOrEnd("the end of the connection", within);
     if (packet != null) {
@@ -312,7 +313,7 @@ public final class MqttSocket implements AutoCloseable {
   }
 
   public @Nullable ReasonCode expectRefused(Duration within, ReasonCode... reasons) {
-    Packet packet = aside.poll();
+    Packet packet = deferred.poll();
     if (packet == null) {
       packet = nextOrEnd("a refusal or the end", within);
     }
@@ -343,7 +344,7 @@ public final class MqttSocket implements AutoCloseable {
   public boolean isRefusedWith(ReasonCode reason) {
     Packet other = expectRefusedOr(reason);
     if (other != null) {
-      aside.addFirst(other);
+      deferred.addFirst(other);
     }
     return other == null;
   }
@@ -353,12 +354,12 @@ public final class MqttSocket implements AutoCloseable {
   ///
   /// @return the other packet, or null if the server closed the connection
   public @Nullable Packet expectRefusedOr(ReasonCode... reasons) {
-    Packet packet = aside.poll();
+    Packet packet = deferred.poll();
     if (packet == null) {
       packet = nextOrEnd("an answer or the end", timeout);
     }
     if (packet instanceof Packet.Disconnect) {
-      aside.addFirst(packet);
+      deferred.addFirst(packet);
       expectRefused(reasons);
       return null;
     }
@@ -418,7 +419,7 @@ public final class MqttSocket implements AutoCloseable {
   /// timing. Otherwise, [#expectSilence()] and [#expectNothingFrom(MqttSocket)] are faster and more
   /// reliable.
   public void expectNothingFor(Duration time) {
-    if (!aside.isEmpty()) {
+    if (!deferred.isEmpty()) {
       throw failure("expected nothing");
     }
     try {
@@ -512,13 +513,13 @@ public final class MqttSocket implements AutoCloseable {
     send(new Packet.Publish(false, qos, retain, topic, id, properties, payload.getBytes(UTF_8)));
     if (qos == 1) {
       Packet.Puback ack = await(Packet.Puback.class);
-      succeeded(ack.packetId() == id && !ack.reason().isError(), "PUBACK id=" + id);
+      require(ack.packetId() == id && !ack.reason().isError(), "PUBACK id=" + id);
     } else if (qos == 2) {
       Packet.Pubrec received = await(Packet.Pubrec.class);
-      succeeded(received.packetId() == id && !received.reason().isError(), "PUBREC id=" + id);
+      require(received.packetId() == id && !received.reason().isError(), "PUBREC id=" + id);
       sendPubrel(id);
       Packet.Pubcomp complete = await(Packet.Pubcomp.class);
-      succeeded(complete.packetId() == id && !complete.reason().isError(), "PUBCOMP id=" + id);
+      require(complete.packetId() == id && !complete.reason().isError(), "PUBCOMP id=" + id);
     }
     return this;
   }
@@ -531,7 +532,7 @@ public final class MqttSocket implements AutoCloseable {
       sendPuback(id);
     } else if (message.qos() == 2) {
       sendPubrec(id);
-      succeeded(await(Packet.Pubrel.class).packetId() == id, "PUBREL id=" + id);
+      require(await(Packet.Pubrel.class).packetId() == id, "PUBREL id=" + id);
       sendPubcomp(id);
     }
     return message;
@@ -556,19 +557,19 @@ public final class MqttSocket implements AutoCloseable {
 
   /// Waits for a packet of this type. Keeps earlier packets for later.
   private <P extends Packet> P await(Class<P> type) {
-    for (var waiting = aside.iterator(); waiting.hasNext(); ) {
+    for (var waiting = deferred.iterator(); waiting.hasNext(); ) {
       Packet packet = waiting.next();
       if (type.isInstance(packet)) {
         waiting.remove();
         return type.cast(packet);
       }
     }
-    List<Packet> others = new ArrayList<>(aside);
-    aside.clear();
+    List<Packet> others = new ArrayList<>(deferred);
+    deferred.clear();
     while (others.size() < UNREAD_MAX) {
       Packet packet = next("a " + type.getSimpleName(), timeout);
       if (type.isInstance(packet)) {
-        aside.addAll(others);
+        deferred.addAll(others);
         return type.cast(packet);
       }
       others.add(packet);
@@ -576,7 +577,7 @@ public final class MqttSocket implements AutoCloseable {
     throw failure("no " + type.getSimpleName() + " among " + UNREAD_MAX + " packets");
   }
 
-  private void succeeded(boolean success, String expected) {
+  private void require(boolean success, String expected) {
     if (!success) {
       throw failure("expected " + expected);
     }
@@ -617,7 +618,7 @@ public final class MqttSocket implements AutoCloseable {
   // Waiting
 
   private Packet next(String expected, Duration within) {
-    Packet waiting = aside.poll();
+    Packet waiting = deferred.poll();
     if (waiting != null) {
       return waiting;
     }

@@ -88,15 +88,15 @@ final class PacketWords {
   private Packet connect(ProtocolVersion given) {
     ProtocolVersion version = given;
     for (ProtocolVersion known : ProtocolVersion.values()) {
-      if (took("v" + known.label())) {
+      if (consume("v" + known.label())) {
         version = known;
       }
     }
     Connecting builder = new Connecting(version, unquoted(value("id=", "a client id")));
     while (peek() != null && !atProperty() && !words.get(at).equals("will")) {
-      if (took("resuming")) {
+      if (consume("resuming")) {
         builder.resuming();
-      } else if (took("bridge")) {
+      } else if (consume("bridge")) {
         builder.bridge();
       } else if (has("keep-alive=")) {
         builder.keepAlive(Integer.parseInt(value("keep-alive=", "seconds")));
@@ -109,7 +109,7 @@ final class PacketWords {
       }
     }
     builder.properties(properties());
-    if (took("will")) {
+    if (consume("will")) {
       Flags flags = flags();
       String topic = unquoted(next("the will's topic"));
       byte[] payload = bytes(next("the will's payload"));
@@ -121,8 +121,8 @@ final class PacketWords {
   private Packet.Subscription subscription() {
     String filter = unquoted(next("a filter"));
     int qos = flags().qos;
-    boolean noLocal = took("no-local");
-    boolean asPublished = took("retain-as-published");
+    boolean noLocal = consume("no-local");
+    boolean asPublished = consume("retain-as-published");
     int handling =
         has("retain-handling=") ? Integer.parseInt(value("retain-handling=", "0, 1 or 2")) : 0;
     return new Packet.Subscription(filter, qos, noLocal, asPublished, handling);
@@ -135,8 +135,8 @@ final class PacketWords {
     if (!qos.matches("q[012]")) {
       throw new IllegalArgumentException("expected q0, q1 or q2, not '" + qos + "'");
     }
-    boolean retain = took("retain");
-    return new Flags(qos.charAt(1) - '0', retain, took("dup"));
+    boolean retain = consume("retain");
+    return new Flags(qos.charAt(1) - '0', retain, consume("dup"));
   }
 
   private int packetId() {
@@ -221,7 +221,7 @@ final class PacketWords {
     return word != null && word.startsWith(start);
   }
 
-  private boolean took(String word) {
+  private boolean consume(String word) {
     boolean matches = word.equals(peek());
     at += matches ? 1 : 0;
     return matches;

@@ -45,7 +45,7 @@ public final class RealServer implements AutoCloseable {
                 "mosquitto",
                 List.of("mosquitto", "-c", "mosquitto.conf"),
                 directory,
-                MosquittoProcess::saysReady));
+                MosquittoProcess::isReadyLine));
   }
 
   /// Starts Redis, configured to sync each write.

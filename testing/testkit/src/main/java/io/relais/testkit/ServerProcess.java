@@ -33,7 +33,7 @@ public final class ServerProcess implements AutoCloseable {
 
   private final String name;
   private final Process process;
-  private final Thread ender;
+  private final Thread shutdownHook;
   private final Thread reader;
   private final Deque<String> lines = new ArrayDeque<>();
   private final CompletableFuture<String> ready = new CompletableFuture<>();
@@ -41,8 +41,8 @@ public final class ServerProcess implements AutoCloseable {
   private ServerProcess(String name, Process process, Predicate<String> readyLine) {
     this.name = name;
     this.process = process;
-    this.ender = new Thread(process::destroyForcibly, "end of " + name);
-    Runtime.getRuntime().addShutdownHook(ender);
+    this.shutdownHook = new Thread(process::destroyForcibly, "end of " + name);
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
     // Use a platform thread, because reading a process's pipe would block a carrier thread that
     // virtual threads need.
     this.reader =
@@ -168,7 +168,7 @@ public final class ServerProcess implements AutoCloseable {
       terminate();
     }
     try {
-      Runtime.getRuntime().removeShutdownHook(ender);
+      Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException e) {
       // the JVM is shutting down and runs the hook itself
       process.destroyForcibly();

@@ -97,7 +97,7 @@ public record Transcript(String name, List<String> lines) {
       String client = parts.group(1);
       String rest = parts.group(3);
       if (parts.group(2).equals(">")) {
-        send(client, known(client, rest));
+        send(client, substitute(client, rest));
       } else {
         receive(client, rest);
       }
@@ -111,8 +111,8 @@ public record Transcript(String name, List<String> lines) {
       }
       switch (text) {
         case "OPEN" -> open(client, version);
-        case "CUT" -> ended(client).cut();
-        case "CLOSE" -> ended(client).close();
+        case "CUT" -> removeSocket(client).cut();
+        case "CLOSE" -> removeSocket(client).close();
         default -> {
           MqttSocket socket = socket(client);
           if (text.startsWith("BYTES ")) {
@@ -130,7 +130,7 @@ public record Transcript(String name, List<String> lines) {
       switch (words.getFirst()) {
         case "CLOSED" -> {
           socket.expectClosed();
-          ended(client);
+          removeSocket(client);
         }
         case "REFUSED" -> {
           List<ReasonCode> reasons = new ArrayList<>();
@@ -138,14 +138,14 @@ public record Transcript(String name, List<String> lines) {
             reasons.add(PacketWords.reason(word));
           }
           socket.expectRefused(reasons.toArray(ReasonCode[]::new));
-          ended(client);
+          removeSocket(client);
         }
         case "SILENCE" -> socket.expectSilence();
         case "NOTHING-FROM" -> socket.expectNothingFrom(socket(words.get(1)));
         default -> {
           String received = PacketText.of(socket.expectPacket(), socket.version());
-          if (!fits(client, words, PacketWords.split(received))) {
-            throw socket.failure("expected " + known(client, text) + "\nbut got  " + received);
+          if (!matches(client, words, PacketWords.split(received))) {
+            throw socket.failure("expected " + substitute(client, text) + "\nbut got  " + received);
           }
         }
       }
@@ -153,7 +153,7 @@ public record Transcript(String name, List<String> lines) {
 
     /// Compares word by word. `?` matches any word, `key=?` matches any value, `key={new}` matches
     /// any value and binds it to a new variable, and a final `...` matches any remaining words.
-    private boolean fits(String client, List<String> expected, List<String> received) {
+    private boolean matches(String client, List<String> expected, List<String> received) {
       for (int i = 0; i < expected.size(); i++) {
         String word = expected.get(i);
         if (word.equals("...")) {
@@ -171,7 +171,7 @@ public record Transcript(String name, List<String> lines) {
         if (variable.matches() && actual.startsWith(key)) {
           any = bound.putIfAbsent(variable.group(1), actual.substring(key.length())) == null;
         }
-        if (!any && !known(client, word).equals(actual)) {
+        if (!any && !substitute(client, word).equals(actual)) {
           return false;
         }
       }
@@ -180,7 +180,7 @@ public record Transcript(String name, List<String> lines) {
 
     /// Returns the text with its variables replaced by their values. `{id}` stands for the client
     /// ID of the line's client.
-    private String known(String client, String text) {
+    private String substitute(String client, String text) {
       return VARIABLE
           .matcher(text)
           .replaceAll(
@@ -211,7 +211,7 @@ public record Transcript(String name, List<String> lines) {
       return socket;
     }
 
-    private MqttSocket ended(String client) {
+    private MqttSocket removeSocket(String client) {
       MqttSocket socket = socket(client);
       sockets.remove(client);
       return socket;

@@ -46,11 +46,11 @@ public final class WebSocketClient {
   }
 
   /// The server responded to the handshake with a status other than 101.
-  public static final class Refused extends IOException {
+  public static final class HandshakeRefusedException extends IOException {
     private static final long serialVersionUID = 1L;
     private final int status;
 
-    Refused(int status, String response) {
+    HandshakeRefusedException(int status, String response) {
       super("the WebSocket handshake was answered with " + status + ": " + response);
       this.status = status;
     }
@@ -64,7 +64,7 @@ public final class WebSocketClient {
   ///
   /// @param headers additional request header lines, such as `Origin: http://localhost`
   /// @throws HandshakeRefusedException if the server refuses the handshake
-  public static WebSocketClient shake(
+  public static WebSocketClient handshake(
       Link link, String host, String path, List<String> subprotocols, List<String> headers)
       throws IOException {
     byte[] nonce = new byte[16];
@@ -87,7 +87,8 @@ public final class WebSocketClient {
     String[] lines = response.split("\r\n");
     String[] status = lines[0].split(" ", 3);
     if (status.length < 2 || !status[1].equals("101")) {
-      throw new Refused(status.length < 2 ? 0 : Integer.parseInt(status[1]), response.strip());
+      throw new HandshakeRefusedException(
+          status.length < 2 ? 0 : Integer.parseInt(status[1]), response.strip());
     }
     String accept = value(lines, "sec-websocket-accept");
     if (!accept(key).equals(accept)) {

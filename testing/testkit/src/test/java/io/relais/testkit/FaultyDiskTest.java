@@ -59,7 +59,7 @@ class FaultyDiskTest {
   }
 
   @Test
-  void what_was_not_synced_is_gone() throws IOException {
+  void unsynced_data_is_lost_in_a_power_cut() throws IOException {
     assertThat(
             steps(
                 "write a one",
@@ -122,7 +122,7 @@ class FaultyDiskTest {
   }
 
   @Test
-  void a_name_may_outlive_its_content() throws IOException {
+  void a_file_name_may_survive_without_its_content() throws IOException {
     steps("write current 1", "sync current", "sync .", "write new 2", "rename new current");
 
     disk.cut(Remains.NAMES, new Random(1));
@@ -131,7 +131,7 @@ class FaultyDiskTest {
   }
 
   @Test
-  void a_torn_tail_begins_as_it_was_written() throws IOException {
+  void a_torn_tail_starts_with_the_written_data() throws IOException {
     steps("write 1.log synced", "sync 1.log", "sync .", "write 1.log " + "x".repeat(500));
     Random random = new Random(4);
 
@@ -175,7 +175,7 @@ class FaultyDiskTest {
   }
 
   @Test
-  void calls_fail_on_command_from_the_nth_on() {
+  void an_injected_fault_fails_all_calls_from_the_nth_on() {
     disk.failSyncs(Fault.EIO, 1);
     assertThat(steps("write a one", "sync a", "sync a", "sync a"))
         .containsExactly("ok", "ok", "Input/output error", "Input/output error");
@@ -188,7 +188,7 @@ class FaultyDiskTest {
   }
 
   @Test
-  void a_slow_disk_takes_its_time() {
+  void a_slow_disk_delays_each_sync() {
     disk.slowSyncs(Duration.ofMillis(300));
     long start = System.nanoTime();
 
@@ -199,7 +199,7 @@ class FaultyDiskTest {
   }
 
   @Test
-  void what_the_image_cannot_tell_is_counted() {
+  void unsupported_calls_are_counted_as_violations() {
     steps("write a one", "map a");
 
     assertThat(disk.violations()).isPositive();

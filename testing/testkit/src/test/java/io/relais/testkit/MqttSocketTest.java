@@ -69,7 +69,7 @@ class MqttSocketTest {
   }
 
   @Test
-  void what_arrives_during_a_verb_is_what_the_next_expect_sees() throws IOException {
+  void a_packet_that_arrives_during_an_exchange_is_kept_for_the_next_expect() throws IOException {
     serve("20 03 00 00 00  30 04 0001 61 00  90 04 0001 00 01");
     socket.connect("ab");
 
@@ -106,7 +106,7 @@ class MqttSocketTest {
   }
 
   @Test
-  void a_refusal_may_be_silent_or_give_an_allowed_reason_before_the_end() throws IOException {
+  void a_refusal_may_be_silent_or_give_an_allowed_reason_before_closing() throws IOException {
     serve("20 03 00 81 00");
     server.close();
 
@@ -126,7 +126,7 @@ class MqttSocketTest {
   }
 
   @Test
-  void a_packet_that_stops_amid_its_bytes_is_no_orderly_end() throws IOException {
+  void a_truncated_packet_is_not_a_clean_close() throws IOException {
     serve("20 03 00");
     server.close();
 
@@ -134,7 +134,7 @@ class MqttSocketTest {
   }
 
   @Test
-  void the_written_form_of_a_packet_can_be_read_again() {
+  void the_text_form_of_a_packet_can_be_parsed_back() {
     Packet packet =
         new Packet.Connect(
             ProtocolVersion.MQTT_5,

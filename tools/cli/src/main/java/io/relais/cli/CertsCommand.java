@@ -98,19 +98,20 @@ final class CertsCommand implements Runnable {
       nodes.forEach(node -> checkName("--cluster", node));
       hosts.forEach(this::checkHost);
       if (days < 1 || days > CertificateAuthority.CLUSTER_LIFETIME.toDays()) {
-        throw wrong("--days must be 1 to " + CertificateAuthority.CLUSTER_LIFETIME.toDays());
+        throw usageError("--days must be 1 to " + CertificateAuthority.CLUSTER_LIFETIME.toDays());
       }
       if (Stream.of(force, renew, newAuthority, dropOldAuthority).filter(on -> on).count() > 1) {
-        throw wrong("Use only one of --force, --renew, --new-authority and --drop-old-authority");
+        throw usageError(
+            "Use only one of --force, --renew, --new-authority and --drop-old-authority");
       }
       if (!nodes.isEmpty()) {
         runForCluster();
         return;
       }
       if (renew || newAuthority || dropOldAuthority) {
-        throw wrong("This option is for cluster certificates: name the nodes with --cluster");
+        throw usageError("This option is for cluster certificates: name the nodes with --cluster");
       }
-      Map<String, String> files = make();
+      Map<String, String> files = createFiles();
       List<String> existing =
           files.keySet().stream().filter(name -> Files.exists(dir.resolve(name))).toList();
       if (!existing.isEmpty() && !force) {
@@ -143,7 +144,7 @@ final class CertsCommand implements Runnable {
 
   private void checkHost(String host) {
     if (!host.matches("(\\*\\.)?[\\w.-]+|[\\p{XDigit}.]*(:[\\p{XDigit}.]*){2,7}")) {
-      throw wrong(
+      throw usageError(
           "--host %s: write only the name or address, like mqtt.example.com or 192.168.1.10"
               .formatted(host));
     }
@@ -151,13 +152,14 @@ final class CertsCommand implements Runnable {
 
   private void runForCluster() throws IOException {
     if (!(clients.isEmpty() && hosts.isEmpty())) {
-      throw wrong("--cluster cannot be used together with --client and --host");
+      throw usageError("--cluster cannot be used together with --client and --host");
     }
     if (rsa) {
-      throw wrong("--rsa is for the certificates of a server and its clients, not for --cluster");
+      throw usageError(
+          "--rsa is for the certificates of a server and its clients, not for --cluster");
     }
     if (nodes.contains("ca")) {
-      throw wrong("--cluster ca: this name is reserved for the CA files; choose another one");
+      throw usageError("--cluster ca: this name is reserved for the CA files; choose another one");
     }
     PrintWriter out = spec.commandLine().getOut();
     var files = new NodeCertificates(dir, nodes, Duration.ofDays(days), out);
@@ -173,12 +175,12 @@ final class CertsCommand implements Runnable {
     out.flush();
   }
 
-  private ParameterException wrong(String message) {
+  private ParameterException usageError(String message) {
     return new ParameterException(spec.commandLine(), message);
   }
 
-  private Map<String, String> make() {
-    CertificateAuthority ca = authority();
+  private Map<String, String> createFiles() {
+    CertificateAuthority ca = createCa();
     Set<String> names = new LinkedHashSet<>(List.of("localhost", "127.0.0.1", "::1"));
     names.addAll(hosts);
     Map<String, String> files = new LinkedHashMap<>();
@@ -224,7 +226,7 @@ final class CertsCommand implements Runnable {
     out.flush();
   }
 
-  private CertificateAuthority authority() {
+  private CertificateAuthority createCa() {
     return CertificateAuthority.create(
         "Relais development authority", Duration.ofDays(days), rsa ? "RSA" : "EC");
   }

@@ -15,7 +15,7 @@ final class HangUp {
   private HangUp() {}
 
   /// @param action runs on a new thread for each signal
-  static void calls(Runnable action) {
+  static void onSignal(Runnable action) {
     InvocationHandler handler =
         (proxy, method, arguments) ->
             switch (method.getName()) {

@@ -48,7 +48,7 @@ final class NodeCertificates {
         }
       }
     }
-    issue(force || !Files.exists(dir.resolve(TRUSTED)) ? newAuthority("") : kept());
+    issue(force || !Files.exists(dir.resolve(TRUSTED)) ? newAuthority("") : loadCa());
     String node = nodes.getFirst();
     out.println("Give each node " + TRUSTED + " and its own certificate and key.");
     out.println("Keep " + KEY + " in a safe place: you need it to renew the certificates.");
@@ -61,7 +61,7 @@ final class NodeCertificates {
   }
 
   void renew() throws IOException {
-    issue(kept());
+    issue(loadCa());
     out.println("Give each node its new certificate and key, in any order. No restart is needed.");
   }
 
@@ -80,7 +80,7 @@ final class NodeCertificates {
           "%s contains only one CA, so nothing was dropped. To replace the CA, begin with --new-authority"
               .formatted(dir.resolve(TRUSTED)));
     }
-    write(TRUSTED, kept().certificatePem());
+    write(TRUSTED, loadCa().certificatePem());
     out.println(
         dir.resolve(TRUSTED) + " now contains only the new CA. Give this file to all nodes.");
   }
@@ -89,14 +89,14 @@ final class NodeCertificates {
     CertificateAuthority.Issued created =
         CertificateAuthority.create(
                 "Relais cluster authority", CertificateAuthority.CLUSTER_LIFETIME)
-            .kept();
+            .export();
     Files.createDirectories(dir);
     write(TRUSTED, created.certificatePem() + stillTrusted);
     write(KEY, created.keyPem());
-    return kept();
+    return loadCa();
   }
 
-  private CertificateAuthority kept() throws IOException {
+  private CertificateAuthority loadCa() throws IOException {
     String trusted = read(TRUSTED);
     if (!Files.exists(dir.resolve(KEY))) {
       throw new CommandFailedException(
@@ -126,7 +126,8 @@ final class NodeCertificates {
     out.println(
         "The certificates are valid for %d days. The certificate-expires alarm reminds you before they expire."
             .formatted(
-                Math.min(lifetime.toDays(), Duration.between(Instant.now(), ca.end()).toDays())));
+                Math.min(
+                    lifetime.toDays(), Duration.between(Instant.now(), ca.expiry()).toDays())));
   }
 
   private static String file(String node, String ending) {

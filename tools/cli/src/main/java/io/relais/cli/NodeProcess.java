@@ -54,9 +54,9 @@ final class NodeProcess {
             });
     hasStarted.set(true);
     Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> end(node, failure.get(), err), "relais-end"));
+        .addShutdownHook(new Thread(() -> shutDown(node, failure.get(), err), "relais-end"));
 
-    HangUp.calls(
+    HangUp.onSignal(
         () -> {
           node.reload();
           Systemd.notifyReloaded(node.reloadProblem());
@@ -91,7 +91,7 @@ final class NodeProcess {
   /// plus the signal number, but a clean shutdown must exit with 0.
   ///
   /// @param failure the reason why the state can no longer be stored, or null if nothing has failed
-  private static void end(Relais node, @Nullable Throwable failure, PrintWriter err) {
+  private static void shutDown(Relais node, @Nullable Throwable failure, PrintWriter err) {
     try {
       node.close();
     } finally {

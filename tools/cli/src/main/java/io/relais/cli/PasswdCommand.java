@@ -96,29 +96,29 @@ final class PasswdCommand implements Runnable {
 
   private void check() {
     if (batch != (password != null)) {
-      throw wrong(
+      throw usageError(
           batch
               ? "-b needs a password after the user name"
               : "Use -b to pass a password on the command line");
     }
     if (delete && (batch || create)) {
-      throw wrong("Use -D without -b and -c");
+      throw usageError("Use -D without -b and -c");
     }
     if (algorithm != null && !algorithm.equals("argon2id") && !algorithm.equals(QUICK)) {
-      throw wrong("-H is '%s', but must be argon2id or %s".formatted(algorithm, QUICK));
+      throw usageError("-H is '%s', but must be argon2id or %s".formatted(algorithm, QUICK));
     }
     if (algorithm != null && Boolean.TRUE.equals(scram)) {
-      throw wrong("Use either -H or --scram");
+      throw usageError("Use either -H or --scram");
     }
     if (user.isEmpty()
         || user.indexOf(':') >= 0
         || user.startsWith("#")
         || user.chars().anyMatch(Character::isISOControl)) {
-      throw wrong(
+      throw usageError(
           "A user name must not be empty, contain ':' or control characters, or begin with '#'");
     }
     if (user.getBytes(StandardCharsets.UTF_8).length > 65_535) {
-      throw wrong("A user name can have up to 65535 bytes in MQTT");
+      throw usageError("A user name can have up to 65535 bytes in MQTT");
     }
   }
 
@@ -141,7 +141,7 @@ final class PasswdCommand implements Runnable {
     } else {
       boolean wasScram =
           at >= 0 && PasswordHash.isScram(lines.get(at).substring(user.length() + 1));
-      String given = password == null ? ask() : password;
+      String given = password == null ? readPassword() : password;
       boolean isScram = scram == null ? wasScram && algorithm == null : scram;
       String hash =
           QUICK.equals(algorithm) ? PasswordHash.quickOf(given) : PasswordHash.of(given, isScram);
@@ -158,7 +158,7 @@ final class PasswdCommand implements Runnable {
             out -> out.write(lines.isEmpty() ? "" : String.join("\n", lines) + "\n")));
   }
 
-  private String ask() throws IOException {
+  private String readPassword() throws IOException {
     Optional<Console> terminal = Optional.ofNullable(System.console()).filter(Console::isTerminal);
     if (terminal.isEmpty()) {
       String line =
@@ -181,7 +181,7 @@ final class PasswdCommand implements Runnable {
     return password;
   }
 
-  private ParameterException wrong(String message) {
+  private ParameterException usageError(String message) {
     return new ParameterException(spec.commandLine(), message);
   }
 

@@ -25,13 +25,13 @@ final class ShellFiles {
     Files.writeString(bash.resolve("relais"), AutoComplete.bash("relais", root));
 
     Path pages = Files.createDirectories(Path.of(arguments[0], "man/man1"));
-    writePage(pages, root, help(root), below(root));
-    for (CommandLine command : below(root)) {
+    writePage(pages, root, help(root), visibleSubcommands(root));
+    for (CommandLine command : visibleSubcommands(root)) {
       writePage(pages, command, helpWithSubcommands(command), List.of(root));
     }
   }
 
-  private static List<CommandLine> below(CommandLine command) {
+  private static List<CommandLine> visibleSubcommands(CommandLine command) {
     return command.getSubcommands().values().stream()
         .distinct()
         .filter(subcommand -> !subcommand.getCommandSpec().helpCommand())
@@ -70,7 +70,7 @@ final class ShellFiles {
 
   private static String helpWithSubcommands(CommandLine command) {
     var text = new StringBuilder(help(command));
-    for (CommandLine subcommand : below(command)) {
+    for (CommandLine subcommand : visibleSubcommands(command)) {
       text.append(".SS ").append(roff(subcommand.getCommandSpec().qualifiedName())).append('\n');
       text.append(helpWithSubcommands(subcommand));
     }

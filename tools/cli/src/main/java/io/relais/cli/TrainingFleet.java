@@ -61,17 +61,17 @@ final class TrainingFleet {
   static void exchange(int fromPort, int toPort) throws IOException {
     try (var publisher = new TrainingClient(fromPort);
         var subscriber = new TrainingClient(toPort)) {
-      take(STEPS.getFirst(), publisher, 1);
-      take(STEPS.getFirst(), subscriber, 0);
+      runStep(STEPS.getFirst(), publisher, 1);
+      runStep(STEPS.getFirst(), subscriber, 0);
       for (int i = 0; i < MESSAGES; i++) {
-        take(TO_FIRST_DEVICE, publisher, 1);
+        runStep(TO_FIRST_DEVICE, publisher, 1);
         subscriber.receive(1);
       }
-      take(STEPS.getLast(), subscriber, 0);
+      runStep(STEPS.getLast(), subscriber, 0);
     }
   }
 
-  private static void take(Step step, TrainingClient client, int device) throws IOException {
+  private static void runStep(Step step, TrainingClient client, int device) throws IOException {
     client.send(packet(step, device));
     readResponse(step, client);
   }

@@ -39,7 +39,7 @@ class BenchOptionsTest {
           bench offline -q 0                          | For offline, use -q 1 or -q 2
           bench fan-in --publishers 3000 --subscribers 3000 | the 2000000 pairs that bench can track
           """)
-  void a_wrong_option_ends_with_2_and_says_what_would_be_right(String command, String sentence) {
+  void an_invalid_option_exits_with_2_and_says_what_is_allowed(String command, String sentence) {
     Ran result = Ran.relais(command.split(" ", -1));
 
     assertThat(result.code()).isEqualTo(2);
@@ -47,7 +47,7 @@ class BenchOptionsTest {
   }
 
   @Test
-  void without_a_scenario_it_is_wrong_usage() {
+  void bench_without_a_scenario_is_a_usage_error() {
     assertThat(Ran.relais("bench").code()).isEqualTo(2);
   }
 }

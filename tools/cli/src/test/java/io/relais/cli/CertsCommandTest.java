@@ -19,7 +19,7 @@ class CertsCommandTest {
   @TempDir Path folder;
 
   @Test
-  void server_and_client_certificates_come_from_the_authority_and_carry_their_names()
+  void server_and_client_certificates_are_signed_by_the_ca_and_contain_their_names()
       throws IOException, GeneralSecurityException {
     Path dir = folder.resolve("certs");
 
@@ -57,7 +57,7 @@ class CertsCommandTest {
   }
 
   @Test
-  void the_only_authority_of_a_cluster_is_not_reported_as_dropped() {
+  void the_only_ca_of_a_cluster_is_not_reported_as_dropped() {
     Ran.relais("certs", "--cluster", "n1", "--dir", folder.toString());
 
     Ran result =

@@ -50,7 +50,7 @@ class CommandsPageTest {
         This page is generated. To change it, see [CONTRIBUTING.md](../CONTRIBUTING.md#docs).
 
         """);
-    List<CommandSpec> commands = below(root.getCommandSpec());
+    List<CommandSpec> commands = visibleSubcommands(root.getCommandSpec());
     addIndex(commands);
     commands.forEach(command -> addCommand("##", command));
     page.append("\n## Shared options\n");
@@ -62,7 +62,7 @@ class CommandsPageTest {
     return page.toString();
   }
 
-  private static List<CommandSpec> below(CommandSpec command) {
+  private static List<CommandSpec> visibleSubcommands(CommandSpec command) {
     return command.subcommands().values().stream()
         .distinct()
         .map(CommandLine::getCommandSpec)
@@ -104,7 +104,7 @@ class CommandsPageTest {
     if (!footer.isEmpty()) {
       page.append("\n```\n").append(footer).append("\n```\n");
     }
-    below(command).forEach(subcommand -> addCommand("###", subcommand));
+    visibleSubcommands(command).forEach(subcommand -> addCommand("###", subcommand));
   }
 
   /// Returns the section title for a mixin. For example, `ApiOptions` becomes "API options".

@@ -43,7 +43,7 @@ class ConfigCommandTest {
   }
 
   @Test
-  void a_check_without_files_still_finds_wrong_keys() throws IOException {
+  void a_check_without_files_still_finds_unknown_settings() throws IOException {
     String yaml =
         file(
             "ci.yaml",

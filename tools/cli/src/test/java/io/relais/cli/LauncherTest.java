@@ -43,7 +43,7 @@ class LauncherTest {
   }
 
   @Test
-  void a_refusal_tells_a_runtime_from_a_jdk() throws IOException, InterruptedException {
+  void the_error_distinguishes_a_runtime_from_a_jdk() throws IOException, InterruptedException {
     Path runtime = checkout.jdk("runtime", "25.0.1");
     Files.delete(runtime.resolve("bin/javac"));
     Path legacy = checkout.jdk("legacy", "1.8.0_402");
@@ -152,7 +152,7 @@ class LauncherTest {
   }
 
   @Test
-  void it_builds_once_and_hands_over_arguments_and_exit_code()
+  void it_builds_once_and_passes_on_arguments_and_exit_code()
       throws IOException, InterruptedException {
     Path jdk = checkout.jdk("new", "25.0.1");
 
@@ -174,7 +174,7 @@ class LauncherTest {
   }
 
   @Test
-  void arguments_are_utf_8_also_where_no_locale_is_set() throws IOException, InterruptedException {
+  void arguments_are_utf_8_even_if_no_locale_is_set() throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
     String[] withoutLocale = {"env", "-u", "LANG", "-u", "LC_CTYPE", "LC_ALL=C", "./relais", "x"};
 
@@ -212,7 +212,7 @@ class LauncherTest {
   }
 
   @Test
-  void sources_of_the_dashboard_count_but_not_what_is_made_and_fetched_there()
+  void dashboard_sources_trigger_a_build_but_generated_and_downloaded_files_do_not()
       throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
     Path dashboard = repository.resolve("admin/dashboard");
@@ -253,7 +253,7 @@ class LauncherTest {
   }
 
   @Test
-  void options_of_the_build_reach_maven_and_others_build_again()
+  void build_options_reach_maven_and_changing_them_triggers_a_rebuild()
       throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
     checkout.launch(repository, "./relais", "x");
@@ -268,7 +268,8 @@ class LauncherTest {
   }
 
   @Test
-  void a_failed_build_shows_its_end_and_nothing_runs() throws IOException, InterruptedException {
+  void a_failed_build_shows_the_end_of_its_log_and_nothing_runs()
+      throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
     script(repository.resolve("mvnw"), "#!/bin/sh\necho BROKEN\nexit 3\n");
 
@@ -308,7 +309,7 @@ class LauncherTest {
   }
 
   @Test
-  void warnings_of_the_jvm_are_no_answers_of_the_program()
+  void jvm_warnings_go_to_standard_error_and_not_to_standard_output()
       throws IOException, InterruptedException {
     String jdk = "RELAIS_JAVA_HOME=" + System.getProperty("java.home");
     checkout.launch(repository, "env", jdk, "./relais", "x");

@@ -51,7 +51,7 @@ class MainTest {
   }
 
   @Test
-  void what_is_no_command_is_wrong_usage() {
+  void an_unknown_or_missing_command_is_a_usage_error() {
     assertThat(Ran.relais("strat").code()).isEqualTo(2);
     assertThat(Ran.relais().code()).isEqualTo(2);
     assertThat(Ran.relais("config").code()).isEqualTo(2);
@@ -74,7 +74,7 @@ class MainTest {
           ctl bans add --kind ip 10.0.0.0/8 | --kind is 'ip'; expected one of | ctl bans add
           ctl config set foo             | 'foo' is not of the form KEY=VALUE | ctl config set
           """)
-  void wrong_usage_gets_the_reason_and_not_the_help(
+  void a_usage_error_prints_the_reason_and_not_the_help(
       String arguments, String reason, String command) {
     Ran result = Ran.relais(arguments.split(" "));
 
@@ -97,7 +97,7 @@ class MainTest {
   }
 
   @Test
-  void config_check_says_ok_or_everything_that_is_wrong() throws IOException {
+  void config_check_prints_ok_or_all_mistakes() throws IOException {
     Path file =
         Files.writeString(folder.resolve("relais.yaml"), "stor: disk\nlog: {level: loud}\n");
 
@@ -116,7 +116,7 @@ class MainTest {
   }
 
   @Test
-  void a_folder_in_place_of_a_file_is_named_with_the_file_that_is_meant() {
+  void a_folder_given_instead_of_a_file_is_reported_with_the_likely_file() {
     Ran start = Ran.relais("start", "-c", folder.toString());
     Ran imported = Ran.relais("config", "import", folder.toString());
 
@@ -140,7 +140,7 @@ class MainTest {
   }
 
   @Test
-  void a_start_with_a_wrong_configuration_ends_with_2() {
+  void start_with_an_invalid_configuration_exits_with_2() {
     Ran result = Ran.relais("start", "--set", "cluster.bind=127.0.0.1:7883");
 
     assertThat(result.code()).isEqualTo(2);
@@ -169,7 +169,7 @@ class MainTest {
           ctl clients --url 127.0.0.1:18083              | expected http://HOST:PORT
           ctl --json --url http://a:99999 users remove -- x | with a port up to 65535
           """)
-  void a_mistake_is_named_without_the_words_of_java(String line, String expectedMessage)
+  void a_mistake_is_reported_without_java_exception_names(String line, String expectedMessage)
       throws IOException {
     Files.write(folder.resolve("bytes"), new byte[] {-1, -3});
 

@@ -16,7 +16,7 @@ class PasswdCommandTest {
   @TempDir Path folder;
 
   @Test
-  void a_new_file_has_one_argon2id_line_that_the_password_matches_and_only_its_owner_reads_it()
+  void a_new_file_has_one_matching_argon2id_hash_and_is_readable_only_by_its_owner()
       throws IOException {
     Path file = folder.resolve("users");
 
@@ -81,7 +81,7 @@ class PasswdCommandTest {
   }
 
   @Test
-  void what_cannot_be_done_is_said() throws IOException {
+  void invalid_operations_fail_with_an_explanation() throws IOException {
     Path file = Files.writeString(folder.resolve("users"), "");
 
     assertThat(Ran.relais("passwd", "-b", folder.resolve("absent").toString(), "ann", "x"))

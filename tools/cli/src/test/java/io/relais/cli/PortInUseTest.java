@@ -35,7 +35,7 @@ class PortInUseTest {
   }
 
   @Test
-  void one_message_replaces_all_ports_that_are_in_use() throws IOException {
+  void one_message_suggests_replacements_for_all_ports_that_are_in_use() throws IOException {
     int mqtt = occupy();
     int webSocket = occupy();
     int dashboard = occupy();
@@ -53,7 +53,7 @@ class PortInUseTest {
   }
 
   @Test
-  void a_listener_of_a_file_keeps_its_other_settings() throws IOException {
+  void a_listener_from_a_configuration_file_keeps_its_other_settings() throws IOException {
     Path file =
         Files.writeString(
             folder.resolve("relais.yaml"),
@@ -99,7 +99,7 @@ class PortInUseTest {
   }
 
   @Test
-  void cluster_try_names_a_command_with_free_ports() throws IOException {
+  void cluster_try_suggests_a_command_with_free_ports() throws IOException {
     int port = occupy();
     Path dir = folder.resolve("try");
 

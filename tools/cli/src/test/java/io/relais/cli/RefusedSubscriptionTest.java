@@ -61,7 +61,7 @@ class RefusedSubscriptionTest {
         read(client, version);
         Properties id = Properties.builder().add(Property.ASSIGNED_CLIENT_IDENTIFIER, "c").build();
         write(client, version, new Packet.Connack(false, ReasonCode.SUCCESS, id));
-        write(client, version, answer((Packet.Subscribe) read(client, version)));
+        write(client, version, subackFor((Packet.Subscribe) read(client, version)));
         assertThat(read(client, version)).isInstanceOf(Packet.Disconnect.class);
       }
 
@@ -71,7 +71,7 @@ class RefusedSubscriptionTest {
     }
   }
 
-  private static Packet answer(Packet.Subscribe subscribe) {
+  private static Packet subackFor(Packet.Subscribe subscribe) {
     return new Packet.Suback(
         subscribe.packetId(),
         Properties.builder().add(Property.REASON_STRING, "no stream").build(),

@@ -60,7 +60,7 @@ class ScramOptionTest {
         "r=other,s=c2FsdA==,i=4096|-|valid SCRAM challenge",
         "nonsense|-|valid SCRAM challenge"
       })
-  void a_false_server_gets_neither_the_password_nor_the_message(
+  void an_impostor_server_gets_neither_the_password_nor_the_message(
       String challenge, String signature, String error) throws Exception {
     try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       server.setSoTimeout(30_000);

@@ -59,7 +59,7 @@ class StoreCommandTest {
   }
 
   @Test
-  void what_is_imported_comes_out_again_line_for_line() throws IOException {
+  void an_import_is_exported_again_line_for_line() throws IOException {
     Ran imported = store("import", "-i", file.toString());
     Path out = folder.resolve("out");
     Ran exported = store("export", "-o", out.toString());
@@ -78,7 +78,7 @@ class StoreCommandTest {
   }
 
   @Test
-  void a_check_tells_what_is_there_and_ok() {
+  void a_check_prints_a_summary_of_the_contents_and_ok() {
     store("import", "-i", file.toString());
 
     Ran lines = store("check");
@@ -98,7 +98,7 @@ class StoreCommandTest {
   }
 
   @Test
-  void a_file_that_is_damaged_is_told_with_exit_code_1() throws IOException {
+  void a_damaged_file_is_reported_with_exit_code_1() throws IOException {
     store("import", "-i", file.toString());
     try (var files = Files.list(data.resolve("state"))) {
       for (Path stateFile :
@@ -143,7 +143,7 @@ class StoreCommandTest {
         "6 | {\"type\":\"entry\",\"queue\":1,\"sequence\":2,\"qos\":0,\"message\":4} | qos is"
             + " invalid; it must be a whole number from 1 to 2",
       })
-  void a_wrong_line_is_named_with_what_would_be_right_and_nothing_is_left(
+  void an_invalid_line_is_reported_with_what_is_allowed_and_nothing_is_imported(
       int number, String line, String expectedMessage) throws IOException {
     var lines = new java.util.ArrayList<>(LINES);
     lines.set(number - 1, line);
@@ -160,7 +160,7 @@ class StoreCommandTest {
   }
 
   @Test
-  void lines_that_do_not_go_together_are_refused() throws IOException {
+  void inconsistent_lines_are_refused() throws IOException {
     var lines = new java.util.ArrayList<>(LINES);
     lines.removeIf(line -> line.contains("\"type\":\"group\"") || line.contains("\"queue\":6"));
     Files.write(file, lines);
@@ -172,7 +172,7 @@ class StoreCommandTest {
   }
 
   @Test
-  void what_cannot_be_done_is_said() {
+  void invalid_operations_fail_with_an_explanation() {
     Ran missing = store("check");
     store("import", "-i", file.toString());
     Ran again = store("import", "-i", file.toString());

@@ -50,7 +50,7 @@ class TestScriptTest {
   }
 
   @Test
-  void relais_test_runs_maven_and_has_its_exit_code() throws IOException, InterruptedException {
+  void relais_test_runs_maven_and_returns_its_exit_code() throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
     Files.writeString(repository.resolve("result"), "5");
 
@@ -196,7 +196,7 @@ class TestScriptTest {
   }
 
   @Test
-  void a_run_ends_with_its_suites_and_with_those_that_did_not_run()
+  void a_run_ends_with_a_summary_of_the_suites_that_ran_and_did_not_run()
       throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
     Files.writeString(
@@ -396,7 +396,7 @@ class TestScriptTest {
   }
 
   @Test
-  void relais_test_installs_what_is_not_there_and_each_by_itself()
+  void relais_test_installs_only_missing_packages_one_at_a_time()
       throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
     packages("foreign command -v sh", "couple command -v couple", "follower command -v follower");
@@ -416,7 +416,7 @@ class TestScriptTest {
   }
 
   @Test
-  void relais_test_says_what_cannot_be_had_before_it_builds()
+  void relais_test_reports_uninstallable_packages_before_it_builds()
       throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
     packages("refused command -v refused", "other command -v other");
@@ -434,7 +434,7 @@ class TestScriptTest {
   }
 
   @Test
-  void relais_test_tells_who_is_not_root_what_to_install()
+  void relais_test_tells_a_non_root_user_what_to_install()
       throws IOException, InterruptedException {
     checkout.jdk("new", "25.0.1");
     packages("one command -v one", "two command -v two");

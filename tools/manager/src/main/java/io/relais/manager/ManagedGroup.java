@@ -245,7 +245,7 @@ public final class ManagedGroup implements AutoCloseable {
   /// @return empty if this is a dry run and some machines do not exist yet
   private Optional<Ready> prepare(@Nullable String given) throws IOException {
     if (!options.isDry) {
-      files.noteInstallationAttempt();
+      files.recordInstallationAttempt();
     }
     if (!group().provider().isCloud()) {
       return Optional.of(new Ready(surveyed(), given == null ? defaultPackage(null) : given));
@@ -255,7 +255,7 @@ public final class ManagedGroup implements AutoCloseable {
     Set<String> lost = cloud.plan(null, false);
     List<Installation> remaining =
         chosen(List.of()).stream()
-            .filter(node -> cloud.had(node.name()) && !lost.contains(node.name()))
+            .filter(node -> cloud.hadMachine(node.name()) && !lost.contains(node.name()))
             .toList();
     if (!remaining.isEmpty() && remaining.size() <= lost.size() && files.installed().isPresent()) {
       throw rescue(remaining, lost);
@@ -303,7 +303,7 @@ public final class ManagedGroup implements AutoCloseable {
       return OtherBroker.packageId(image);
     }
     if (group().provider() != Group.Provider.LOCAL) {
-      steps.dialog.tell("Packaging this program ...");
+      steps.dialog.report("Packaging this program ...");
     }
     return packages().addOwn(processor);
   }
@@ -439,13 +439,13 @@ public final class ManagedGroup implements AutoCloseable {
       warnAboutLostHosts();
     }
     if (!survivors.lost().isEmpty() && group().provider().isCloud()) {
-      steps.dialog.tell(
+      steps.dialog.report(
           "Run `relais manager apply` to delete what is left of the lost machines in the cloud.");
     }
   }
 
   private void warnAboutLostHosts() throws IOException {
-    Survivors.warning(files.lostInstances()).forEach(steps.dialog::tell);
+    Survivors.warning(files.lostInstances()).forEach(steps.dialog::report);
   }
 
   // ---- running instances
@@ -455,21 +455,22 @@ public final class ManagedGroup implements AutoCloseable {
     Fleet fleet = reachable(names);
     List<Installation> chosen = installed(names);
     steps.each(
-        chosen.stream().filter(node -> !node.seen().isRunning()).toList(),
-        node -> steps.step(node, "start", () -> node.call("activate", node.seen().current())));
+        chosen.stream().filter(node -> !node.lastSurvey().isRunning()).toList(),
+        node ->
+            steps.step(node, "start", () -> node.call("activate", node.lastSurvey().current())));
     awaitStarted(fleet, chosen);
   }
 
   private void awaitStarted(Fleet fleet, List<Installation> chosen) throws IOException {
     if (2
             * fleet.all.stream()
-                .filter(node -> node.seen().isRunning() || chosen.contains(node))
+                .filter(node -> node.lastSurvey().isRunning() || chosen.contains(node))
                 .count()
         > group().instances().size()) {
       steps.step("wait until ready", () -> fleet.awaitStarted(chosen));
     } else {
       steps.step("check for failed starts", () -> fleet.requireRunning(chosen));
-      steps.dialog.tell(
+      steps.dialog.report(
           "The cluster serves clients when more than half of its instances are running.");
     }
   }
@@ -481,7 +482,7 @@ public final class ManagedGroup implements AutoCloseable {
         node -> {
           node.survey();
           requireSameHost(node);
-          if (node.seen().claimed() && !node.seen().process().equals("stopped")) {
+          if (node.lastSurvey().claimed() && !node.lastSurvey().process().equals("stopped")) {
             steps.step(node, "stop", node::stop);
           }
         });
@@ -493,7 +494,7 @@ public final class ManagedGroup implements AutoCloseable {
   private void requireSameHost(Installation node) throws IOException {
     for (Instance known : files.installed().orElse(group()).instances()) {
       if (known.name().equals(node.name())
-          && !node.seen().claimed()
+          && !node.lastSurvey().claimed()
           && !group().provider().isCloud()
           && !Objects.equals(known.host(), node.instance.host())) {
         throw new IOException(
@@ -509,14 +510,14 @@ public final class ManagedGroup implements AutoCloseable {
     List<Installation> down = new ArrayList<>();
     Map<Installation, String> up = new HashMap<>();
     for (Installation node : installed(names)) {
-      if (node.seen().isRunning() && node.isUp()) {
-        up.put(node, node.seen().current());
+      if (node.lastSurvey().isRunning() && node.isUp()) {
+        up.put(node, node.lastSurvey().current());
       } else {
         down.add(node);
       }
     }
     for (Installation node : fleet.all) {
-      if (!up.isEmpty() && !node.seen().isRunning() && !down.contains(node)) {
+      if (!up.isEmpty() && !node.lastSurvey().isRunning() && !down.contains(node)) {
         throw new IOException(
             node.name()
                 + " is not running, so the cluster cannot spare another instance; start it first");
@@ -525,7 +526,9 @@ public final class ManagedGroup implements AutoCloseable {
     if (!down.isEmpty()) {
       steps.each(
           down,
-          node -> steps.step(node, "restart", () -> node.call("activate", node.seen().current())));
+          node ->
+              steps.step(
+                  node, "restart", () -> node.call("activate", node.lastSurvey().current())));
       awaitStarted(fleet, down);
     }
     if (!up.isEmpty()) {
@@ -571,13 +574,14 @@ public final class ManagedGroup implements AutoCloseable {
     Set<String> lost = cloud.plan(name, force);
     for (Instance instance : group().instances()) {
       if (!instance.name().equals(name)
-          && (lost.contains(instance.name()) || (cloud.had(name) && !cloud.had(instance.name())))) {
+          && (lost.contains(instance.name())
+              || (cloud.hadMachine(name) && !cloud.hadMachine(instance.name())))) {
         throw new IOException(
             instance.name() + " needs a new machine; run `relais manager apply` first");
       }
     }
     cloud.approve(List.of());
-    if (!cloud.had(name)) {
+    if (!cloud.hadMachine(name)) {
       forget(name); // even if the quota is too small for the other machines
     } else if (group().packageId() != null) {
       var _ = leaveCluster(name, leaving, force || lost.contains(name));
@@ -607,16 +611,16 @@ public final class ManagedGroup implements AutoCloseable {
     var others =
         fleet(
             reached.stream()
-                .filter(node -> !node.name().equals(name) && node.seen().isRunning())
+                .filter(node -> !node.name().equals(name) && node.lastSurvey().isRunning())
                 .toList());
-    if (reached.stream().anyMatch(node -> node.seen().joined())
+    if (reached.stream().anyMatch(node -> node.lastSurvey().joined())
         || reached.size() < group().instances().size() - leaving.size()) {
       var _ = others.anyUp();
       others.ensureKey();
       if (others.members().containsKey(name)) {
         others.leave(name);
       }
-    } else if (leaving.stream().anyMatch(node -> !node.seen().good().isEmpty())) {
+    } else if (leaving.stream().anyMatch(node -> !node.lastSurvey().good().isEmpty())) {
       throw new IOException(
           "Only "
               + name
@@ -625,7 +629,7 @@ public final class ManagedGroup implements AutoCloseable {
     new MemberLists(List.of(group(), files.installed().orElse(group())), secrets, steps)
         .remove(name, chosen(List.of()), reached);
     if (leaving.isEmpty() && !group().provider().isCloud()) {
-      steps.dialog.tell(
+      steps.dialog.report(
           "warning: "
               + name
               + " is not in the group's file, so its files and data stay on its host");
@@ -659,10 +663,10 @@ public final class ManagedGroup implements AutoCloseable {
       steps.each(surveyToDelete(chosen(List.of()), force), node -> uninstall(node, keepData));
     }
     if (keepData) {
-      steps.dialog.tell(
+      steps.dialog.report(
           "The data and the group are kept. Run `relais manager install` to reinstall the group.");
       if (group().provider().isCloud()) {
-        steps.dialog.tell(
+        steps.dialog.report(
             "The machines are also kept, and your cloud provider still charges for them.");
       }
       return;
@@ -679,7 +683,7 @@ public final class ManagedGroup implements AutoCloseable {
   }
 
   private void uninstall(Installation node, boolean keepData) throws IOException {
-    if (node.seen().claimed()) {
+    if (node.lastSurvey().claimed()) {
       steps.step(
           node,
           keepData ? "stop and uninstall" : "stop, uninstall, and delete " + node.data,
@@ -742,7 +746,7 @@ public final class ManagedGroup implements AutoCloseable {
   public Optional<Long> process(String name) throws IOException {
     return chosen(List.of(name))
         .getFirst()
-        .ask("process_id")
+        .query("process_id")
         .lines()
         .map(Long::valueOf)
         .findFirst();
@@ -766,10 +770,13 @@ public final class ManagedGroup implements AutoCloseable {
                 List.of("logs", "" + lines, "-f"),
                 null,
                 ENDLESS,
-                line -> steps.dialog.tell(named.apply(line)));
+                line -> steps.dialog.report(named.apply(line)));
           } else {
-            steps.dialog.tell(
-                node.ask("logs", "" + lines).lines().map(named).collect(Collectors.joining("\n")));
+            steps.dialog.report(
+                node.query("logs", "" + lines)
+                    .lines()
+                    .map(named)
+                    .collect(Collectors.joining("\n")));
           }
         });
   }
@@ -785,7 +792,7 @@ public final class ManagedGroup implements AutoCloseable {
         node -> {
           int code =
               node.host
-                  .run(script, asRoot, line -> steps.dialog.tell(node.name() + " | " + line))
+                  .run(script, asRoot, line -> steps.dialog.report(node.name() + " | " + line))
                   .code();
           if (code != 0) {
             throw new IOException("the command failed with exit code " + code);
@@ -820,7 +827,7 @@ public final class ManagedGroup implements AutoCloseable {
   private List<Installation> installed(List<String> names) throws IOException {
     List<Installation> nodes = chosen(names);
     for (Installation node : nodes) {
-      requireInstalled(node.name(), node.seen());
+      requireInstalled(node.name(), node.lastSurvey());
     }
     return nodes;
   }
@@ -836,8 +843,8 @@ public final class ManagedGroup implements AutoCloseable {
     requireKnownNames();
     Fleet fleet = reachable(List.of());
     for (Installation node : fleet.all) {
-      String port = node.seen().dashboardPort();
-      if (node.seen().isRunning()
+      String port = node.lastSurvey().dashboardPort();
+      if (node.lastSurvey().isRunning()
           && !port.isEmpty()
           && !port.equals("" + node.instance.ports().dashboard())) {
         throw new IOException(
@@ -883,7 +890,8 @@ public final class ManagedGroup implements AutoCloseable {
               throw new IOException(e.getMessage() + advice, e);
             }
             reached.remove(node);
-            steps.dialog.tell("warning: " + node.name() + " was left unchanged: " + e.getMessage());
+            steps.dialog.report(
+                "warning: " + node.name() + " was left unchanged: " + e.getMessage());
           }
         });
     return reached;

@@ -26,7 +26,7 @@ class CloudTest {
         new Group.Terraform(
             user.folder.toString(), Json.MAPPER.createObjectNode().put("zone", "here"));
     Group.Provider provider = Group.Provider.TERRAFORM;
-    Group first = Group.of(provider, module, Group.usualSoftware(provider, null), null);
+    Group first = Group.of(provider, module, Group.defaultSoftware(provider, null), null);
     user.runs(group -> group.create(first, count, List.of()));
   }
 
@@ -89,7 +89,7 @@ class CloudTest {
   }
 
   @Test
-  void removing_an_instance_that_got_no_machine_costs_no_other_machine() throws IOException {
+  void removing_an_instance_that_got_no_machine_deletes_no_other_machine() throws IOException {
     create(3);
     cloud.quota = 2;
     user.fails(user.upgrade("1.0"));
@@ -151,7 +151,7 @@ class CloudTest {
   }
 
   @Test
-  void the_only_machine_is_replaced_with_a_word_about_its_data() throws IOException {
+  void replacing_the_only_machine_warns_that_its_data_is_lost() throws IOException {
     install(1);
     cloud.lose("lyon-1");
 
@@ -206,7 +206,7 @@ class CloudTest {
   }
 
   @Test
-  void without_the_groups_folder_no_machine_is_forgotten() throws IOException {
+  void destroy_is_refused_if_the_groups_folder_is_missing() throws IOException {
     install(2);
     Home.delete(user.files.folder());
 

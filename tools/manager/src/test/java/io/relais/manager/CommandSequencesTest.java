@@ -54,7 +54,7 @@ class CommandSequencesTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void every_command_keeps_the_rules(long seed) {
+  void every_command_preserves_the_invariants(long seed) {
     // scramble the seed, because nearby seeds produce similar first numbers
     random = new Random(seed * 0x9E3779B97F4A7C15L);
     user.host(TYPO).isReachable = false;

@@ -159,7 +159,7 @@ class DisasterTest {
   }
 
   @Test
-  void a_later_entry_counts_more_than_a_longer_log() {
+  void a_log_with_a_later_entry_is_newer_than_a_longer_log() {
     var formerLeader = new RecoveredLog(Instant.ofEpochSecond(10), 500, List.of());
     var follower = new RecoveredLog(Instant.ofEpochSecond(12), 400, List.of());
 
@@ -180,7 +180,7 @@ class DisasterTest {
   }
 
   @Test
-  void a_recovery_needs_exactly_the_unreachable_instances_named() throws IOException {
+  void a_recovery_requires_naming_exactly_the_unreachable_instances() throws IOException {
     user.installs("a", "b", "c");
     destroy("b", "c");
 
@@ -218,7 +218,8 @@ class DisasterTest {
   }
 
   @Test
-  void a_stopped_single_instance_is_not_sent_to_a_backup() throws IOException {
+  void recovering_a_stopped_single_instance_suggests_start_rather_than_a_restore()
+      throws IOException {
     user.installs("a");
     assertThat(user.fails(recover())).contains("nothing to recover").doesNotContain("remove");
     user.runs(group -> group.stop(List.of()));
@@ -245,7 +246,7 @@ class DisasterTest {
   }
 
   @Test
-  void apply_names_the_recovery_if_most_installed_hosts_have_lost_their_data() throws IOException {
+  void apply_suggests_a_recovery_if_most_installed_hosts_have_lost_their_data() throws IOException {
     user.installs("a", "b", "c");
     user.runs(group -> group.stop(List.of("lyon-2", "lyon-3")));
     user.host("b").loseData();

@@ -125,7 +125,7 @@ public final class FakeHost implements Host {
   FakeHost(String address, FakeNodes nodes) {
     this.address = address;
     this.nodes = nodes;
-    api = new FakeHttpServer().onExchange("/", exchange -> nodes.answer(this, exchange));
+    api = new FakeHttpServer().onExchange("/", exchange -> nodes.handle(this, exchange));
   }
 
   @Override
@@ -385,7 +385,7 @@ public final class FakeHost implements Host {
   }
 
   /// Simulates a manual edit of the configuration on the host.
-  void spoilFiles() {
+  void tamperWithFiles() {
     releases.replaceAll((_, whole) -> new Folder(whole.packageId, "", whole.files));
   }
 
@@ -449,7 +449,7 @@ public final class FakeHost implements Host {
     if (secureApi == null) {
       secureApi =
           new FakeHttpServer(tlsContext())
-              .onExchange("/", exchange -> nodes.answer(this, exchange));
+              .onExchange("/", exchange -> nodes.handle(this, exchange));
     }
     return secureApi;
   }

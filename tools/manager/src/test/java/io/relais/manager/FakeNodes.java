@@ -133,7 +133,7 @@ final class FakeNodes {
     return host.isDraining ? "draining" : "ready";
   }
 
-  synchronized void answer(FakeHost host, HttpExchange exchange) throws IOException {
+  synchronized void handle(FakeHost host, HttpExchange exchange) throws IOException {
     byte[] request = exchange.getRequestBody().readAllBytes();
     String call = exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath();
     String token =

@@ -70,7 +70,8 @@ class InstallationTest {
   }
 
   @Test
-  void a_second_installation_only_tests_and_keeps_the_password_to_itself() throws IOException {
+  void a_second_installation_only_runs_the_checks_and_does_not_show_the_password_again()
+      throws IOException {
     user.installs("a");
     user.runs(group -> assertThat(group.firstPasswordOnce()).hasSize(20));
 
@@ -101,7 +102,7 @@ class InstallationTest {
   }
 
   @Test
-  void all_hosts_that_cannot_be_reached_are_named_and_none_is_touched() throws IOException {
+  void all_unreachable_hosts_are_reported_and_no_host_is_changed() throws IOException {
     user.creates("a", "b", "c");
     user.host("a").isReachable = false;
     user.host("c").allowsSudo = false;
@@ -160,7 +161,7 @@ class InstallationTest {
   }
 
   @Test
-  void a_node_that_does_not_start_is_quoted_before_the_time_is_up() throws IOException {
+  void a_node_that_fails_to_start_is_reported_with_its_log_before_the_timeout() throws IOException {
     user.creates("a", "b");
     user.host("b").fatal.add("1.0-");
 
@@ -209,7 +210,7 @@ class InstallationTest {
   @Test
   void changed_files_are_written_again_and_a_stopped_node_is_started() throws IOException {
     user.installs("a", "b", "c");
-    user.host("a").spoilFiles();
+    user.host("a").tamperWithFiles();
     user.host("c").process = "stopped";
 
     String output = user.runs(ManagedGroup::apply);
@@ -259,7 +260,7 @@ class InstallationTest {
   }
 
   @Test
-  void a_damaged_file_is_answered_with_the_last_one_that_worked() throws IOException {
+  void the_error_for_a_damaged_group_file_points_to_the_last_working_version() throws IOException {
     user.installs("a");
     user.edits(text -> text.replace("instances:", "instances: ["));
 
@@ -278,8 +279,8 @@ class InstallationTest {
         "address: \"b\" | address: \"d\" | The cluster knows lyon-2 at b:7883",
         "18083 | 18084 | runs with the dashboard port 18083"
       })
-  void a_slip_in_the_file_costs_no_node(String right, String wrong, String message)
-      throws IOException {
+  void a_mistake_in_the_group_file_is_rejected_and_no_node_is_affected(
+      String right, String wrong, String message) throws IOException {
     user.installs("a", "b");
     user.edits(text -> text.replace(right, wrong));
 
@@ -290,7 +291,7 @@ class InstallationTest {
   }
 
   @Test
-  void each_host_gets_the_docker_that_it_is_offered() throws IOException {
+  void each_host_gets_the_docker_version_that_its_package_manager_offers() throws IOException {
     user.creates(Group.of(Group.Provider.SSH, null, Group.Software.DOCKER, null), "a");
     user.runs(user.upgrade("1.0"));
     user.host("b").offeredDocker = "26.1";
@@ -306,7 +307,8 @@ class InstallationTest {
   }
 
   @Test
-  void a_version_of_docker_that_an_older_manager_pinned_holds_nothing_up() throws IOException {
+  void a_docker_version_pinned_by_an_older_manager_does_not_block_the_installation()
+      throws IOException {
     user.creates(Group.of(Group.Provider.SSH, null, Group.Software.DOCKER, null), "a", "b");
     user.edits(text -> text + "docker-version: 19.3.1\n");
     user.host("a").docker = "held";

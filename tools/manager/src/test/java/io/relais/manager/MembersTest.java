@@ -19,7 +19,7 @@ class MembersTest {
   }
 
   @Test
-  void a_single_node_restarts_only_when_it_reaches_those_that_form_a_cluster_with_it()
+  void a_single_node_restarts_as_a_member_only_after_it_can_reach_the_new_nodes()
       throws IOException {
     user.installs("a");
 
@@ -126,7 +126,7 @@ class MembersTest {
   }
 
   @Test
-  void an_instance_that_the_cluster_does_not_let_go_keeps_its_data() throws IOException {
+  void an_instance_keeps_its_data_if_the_cluster_refuses_its_removal() throws IOException {
     user.installs("a", "b", "c");
     user.nodes.refusals = Integer.MAX_VALUE;
 
@@ -175,8 +175,8 @@ class MembersTest {
   @Test
   void a_removal_does_not_forget_another_instance_that_is_missing_in_the_file() throws IOException {
     user.installs("a", "b", "c", "d");
-    user.strikesOut("lyon-3");
-    user.strikesOut("lyon-4");
+    user.removesFromFile("lyon-3");
+    user.removesFromFile("lyon-4");
 
     String output = user.runs(remove("lyon-4", true));
 
@@ -185,7 +185,7 @@ class MembersTest {
   }
 
   @Test
-  void a_removal_does_not_take_the_package_of_an_interrupted_upgrade_for_installed()
+  void a_removal_does_not_treat_the_package_of_an_interrupted_upgrade_as_installed()
       throws IOException {
     user.installs("a", "b", "c");
     user.kills(user.upgrade("2.0"), "back up");
@@ -198,7 +198,7 @@ class MembersTest {
   }
 
   @Test
-  void destroy_leaves_nothing_on_the_hosts_or_here() throws IOException {
+  void destroy_leaves_nothing_on_the_hosts_or_on_the_local_machine() throws IOException {
     user.installs("a", "b");
     assertThat(user.plans(group -> group.destroy(false, false)))
         .contains("lyon-2: stop, uninstall");
@@ -211,7 +211,7 @@ class MembersTest {
   }
 
   @Test
-  void a_group_that_kept_its_data_comes_back() throws IOException {
+  void a_group_destroyed_with_keep_data_can_be_installed_again() throws IOException {
     user.installs("a", "b");
     user.runs(group -> group.destroy(true, false));
     assertThat(user.states()).containsOnly("not-installed");
@@ -223,7 +223,7 @@ class MembersTest {
   }
 
   @Test
-  void destroy_needs_force_to_leave_out_a_host() throws IOException {
+  void destroy_needs_force_to_skip_an_unreachable_host() throws IOException {
     user.installs("a", "b");
     user.host("b").isReachable = false;
     assertThat(user.fails(group -> group.destroy(false, false)))

@@ -107,7 +107,7 @@ class ObservedEffectsTest {
   }
 
   @Test
-  void a_node_that_still_lists_a_removed_member_is_named() throws IOException {
+  void a_node_that_may_still_list_a_removed_member_causes_a_warning() throws IOException {
     user.installs("a", "b", "c", "d");
     user.host("b").isReachable = false;
 
@@ -120,7 +120,7 @@ class ObservedEffectsTest {
   }
 
   @Test
-  void a_firewall_is_named_long_before_the_timeout() throws IOException {
+  void a_blocking_firewall_is_reported_long_before_the_timeout() throws IOException {
     user.timeout = Duration.ofMinutes(3);
     user.creates("a", "b", "c");
     user.host("b").blocksCluster = true;
@@ -132,7 +132,7 @@ class ObservedEffectsTest {
   }
 
   @Test
-  void a_firewall_on_an_added_host_is_named() throws IOException {
+  void a_blocking_firewall_on_an_added_host_is_reported() throws IOException {
     user.installs("a", "b", "c");
     user.host("d").blocksCluster = true;
 

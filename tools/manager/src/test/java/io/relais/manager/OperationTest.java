@@ -49,7 +49,8 @@ class OperationTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void nobody_waits_for_a_minority_to_become_ready(boolean restarts) throws IOException {
+  void the_manager_does_not_wait_for_a_minority_to_become_ready(boolean restarts)
+      throws IOException {
     user.installs("a", "b", "c");
     user.runs(group -> group.stop(List.of()));
     List<String> minority = List.of("lyon-1");
@@ -74,7 +75,7 @@ class OperationTest {
   }
 
   @Test
-  void instances_that_are_unknown_or_not_installed_are_named() throws IOException {
+  void instances_that_are_unknown_or_not_installed_are_reported() throws IOException {
     user.creates("a");
 
     assertThat(user.fails(group -> group.start(List.of()))).contains("lyon-1 is not installed");
@@ -93,7 +94,7 @@ class OperationTest {
   }
 
   @Test
-  void the_dashboard_is_that_of_the_first_node_that_answers() throws IOException {
+  void the_dashboard_command_uses_the_first_node_that_responds() throws IOException {
     user.installs("a", "b", "c");
 
     user.host("a").process = "stopped";
@@ -127,7 +128,7 @@ class OperationTest {
   }
 
   @Test
-  void a_second_manager_can_only_look_until_the_first_has_died() throws Exception {
+  void a_second_manager_has_read_only_access_until_the_first_has_exited() throws Exception {
     user.installs("a");
     Process first =
         new ProcessBuilder(

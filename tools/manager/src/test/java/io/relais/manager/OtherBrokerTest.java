@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class OtherBrokerTest {
   @Test
-  void emqx_asks_for_passwords_and_keeps_its_dashboard_on_loopback(@TempDir Path home)
+  void emqx_requires_passwords_and_keeps_its_dashboard_on_loopback(@TempDir Path home)
       throws IOException {
     String image = "registry.example:5000/emqx/emqx:5.0.9";
     Group group =
@@ -33,7 +33,7 @@ class OtherBrokerTest {
         Release.ofOtherBroker(
             OtherBroker.of(image),
             group,
-            new Instance("a", "root@a", "a", null, Instance.Ports.USUAL, null),
+            new Instance("a", "root@a", "a", null, Instance.Ports.DEFAULTS, null),
             GroupFiles.YAML.createObjectNode().put("EMQX_NODE_NAME", "mine"),
             new Secrets(files));
 

@@ -22,7 +22,7 @@ class RenewalTest {
   @RegisterExtension final User user = new User();
 
   @Test
-  void a_renewal_keeps_the_authority() throws IOException {
+  void a_renewal_keeps_the_ca() throws IOException {
     user.installs("a", "b", "c");
 
     user.runs(group -> group.renew(false));
@@ -38,8 +38,7 @@ class RenewalTest {
   }
 
   @Test
-  void nodes_trust_each_other_all_the_way_to_a_new_authority_also_after_a_failure()
-      throws Exception {
+  void nodes_trust_each_other_throughout_a_ca_rotation_even_after_a_failure() throws Exception {
     user.installs("a", "b", "c");
     user.host("c").failures.put("configure", "disk full");
     assertThat(user.fails(group -> group.renew(true))).contains("disk full");

@@ -58,7 +58,7 @@ class UpgradeTest {
   }
 
   @Test
-  void a_broken_version_reaches_one_node_which_goes_back() throws IOException {
+  void a_broken_version_reaches_only_one_node_which_is_rolled_back() throws IOException {
     user.installs("a", "b", "c");
     Group before = user.files.read();
     user.surroundings.hosts().forEach(host -> host.fatal.add("2.0-"));
@@ -74,7 +74,7 @@ class UpgradeTest {
   }
 
   @Test
-  void apply_takes_back_the_nodes_that_a_failed_upgrade_has_reached() throws IOException {
+  void apply_rolls_back_the_nodes_that_a_failed_upgrade_has_reached() throws IOException {
     user.installs("a", "b", "c");
     user.host("c").fatal.add("2.0-");
     user.fails(user.upgrade("2.0"));
@@ -87,7 +87,7 @@ class UpgradeTest {
   }
 
   @Test
-  void a_version_that_runs_but_passes_no_messages_goes_back() throws IOException {
+  void a_version_that_runs_but_delivers_no_messages_is_rolled_back() throws IOException {
     user.installs("a", "b", "c");
     user.nodes.deafVersion = "2.0";
 
@@ -133,7 +133,8 @@ class UpgradeTest {
   }
 
   @Test
-  void a_broken_version_goes_back_even_if_the_first_attempt_was_interrupted() throws IOException {
+  void a_broken_version_is_rolled_back_even_if_the_first_attempt_was_interrupted()
+      throws IOException {
     user.installs("a", "b", "c");
     user.host("b").fatal.add("2.0-");
     user.kills(user.upgrade("2.0"), "lyon-2: wait");
@@ -158,7 +159,7 @@ class UpgradeTest {
   }
 
   @Test
-  void a_way_back_that_fails_is_reported_too() throws IOException {
+  void a_failed_rollback_is_reported_too() throws IOException {
     user.installs("a");
     user.host("a").fatal.add("relais.yaml");
 
@@ -184,7 +185,7 @@ class UpgradeTest {
   }
 
   @Test
-  void settings_with_which_a_node_does_not_start_are_taken_back() throws IOException {
+  void settings_that_prevent_a_node_from_starting_are_rolled_back() throws IOException {
     user.installs("a");
     user.host("a").fatal.add("NoSuchOption");
     user.edits(text -> text + "jvm-options: -XX:+NoSuchOption\n");
@@ -197,7 +198,7 @@ class UpgradeTest {
   }
 
   @Test
-  void the_settings_of_one_instance_restart_only_that_one_and_add_to_those_of_the_group()
+  void instance_settings_restart_only_that_instance_and_are_merged_with_the_group_settings()
       throws IOException {
     user.creates("a", "b", "c");
     user.edits(text -> text + "settings: {log: {level: warn, format: json}}\n");
@@ -240,7 +241,7 @@ class UpgradeTest {
   }
 
   @Test
-  void a_package_that_is_cut_off_is_refused() throws IOException {
+  void a_truncated_package_is_refused() throws IOException {
     user.installs("a");
     byte[] whole = Files.readAllBytes(user.folder.resolve("1.0.tar.gz"));
     Path file =

@@ -36,7 +36,7 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
 
   /// Simulates killing the manager. It aborts a command immediately, because the manager does not
   /// catch this kind of exception.
-  private static final class Killed extends RuntimeException {
+  private static final class KilledException extends RuntimeException {
     private static final long serialVersionUID = 1;
   }
 
@@ -50,7 +50,7 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
   boolean agrees = true;
   @Nullable String adminPassword;
 
-  private final List<String> said = new CopyOnWriteArrayList<>();
+  private final List<String> output = new CopyOnWriteArrayList<>();
   private final AtomicInteger stepsUntilKill = new AtomicInteger(-1);
   private volatile @Nullable String lastStep;
 
@@ -133,9 +133,9 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
   public String fails(Command command) {
     Throwable failure = catchThrowable(() -> run(command, false));
     assertThat(failure)
-        .as("%s", said)
+        .as("%s", output)
         .isInstanceOfAny(IOException.class, InvalidInputException.class);
-    return String.join("\n", said) + "\n" + failure.getMessage();
+    return String.join("\n", output) + "\n" + failure.getMessage();
   }
 
   /// Runs the command, and kills the manager at the start of the first step whose title begins with
@@ -144,8 +144,9 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
     lastStep = step;
     Throwable failure = catchThrowable(() -> run(command, false));
     lastStep = null;
-    assertThat(failure).as("%s", said).isNotNull();
-    assertThat(failure instanceof Killed ? failure : failure.getCause()).isInstanceOf(Killed.class);
+    assertThat(failure).as("%s", output).isNotNull();
+    assertThat(failure instanceof KilledException ? failure : failure.getCause())
+        .isInstanceOf(KilledException.class);
   }
 
   /// Runs a command that may fail, and kills the manager after it has begun the given number of
@@ -157,18 +158,19 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
     stepsUntilKill.set(steps);
     Throwable failure = catchThrowable(() -> run(command, false));
     stepsUntilKill.set(-1);
-    if (failure != null && !(failure instanceof Killed || failure.getCause() instanceof Killed)) {
+    if (failure != null
+        && !(failure instanceof KilledException || failure.getCause() instanceof KilledException)) {
       assertThat(failure).isInstanceOfAny(IOException.class, InvalidInputException.class);
     }
     return failure == null;
   }
 
   private String run(Command command, boolean isDry) throws IOException {
-    said.clear();
+    output.clear();
     try (ManagedGroup group = manager(isDry)) {
       command.run(group);
     }
-    return String.join("\n", said);
+    return String.join("\n", output);
   }
 
   ManagedGroup manager(boolean isDry) {
@@ -205,34 +207,34 @@ public final class User implements Dialog, BeforeEachCallback, AfterEachCallback
   }
 
   /// Deletes an instance from the group's file.
-  public void strikesOut(String name) throws IOException {
+  public void removesFromFile(String name) throws IOException {
     files.write(files.read().without(name));
   }
 
   @Override
-  public void begins(String step) {
+  public void stepStarted(String step) {
     String last = lastStep;
     if ((last != null && step.startsWith(last)) || stepsUntilKill.getAndDecrement() == 0) {
-      throw new Killed();
+      throw new KilledException();
     }
-    said.add(step);
+    output.add(step);
   }
 
   @Override
-  public void ended(String step, boolean succeeded, Duration took) {
+  public void stepEnded(String step, boolean succeeded, Duration took) {
     if (!succeeded) {
-      said.add("FAILED " + step);
+      output.add("FAILED " + step);
     }
   }
 
   @Override
-  public void tell(String line) {
-    said.add(line);
+  public void report(String line) {
+    output.add(line);
   }
 
   @Override
   public boolean approves(List<String> plan) {
-    said.addAll(plan);
+    output.addAll(plan);
     return agrees;
   }
 

@@ -41,7 +41,7 @@ public final class Accounts {
   /// A placeholder for the first account until its password has been set.
   public static final Stored NEW = new Stored(Role.ADMINISTRATOR, "", Instant.EPOCH);
 
-  private final DocumentCollection<Stored> shelf;
+  private final DocumentCollection<Stored> accounts;
 
   /// The time at which each account's password was last set, or the account was removed.
   private final DocumentCollection<Instant> changes;
@@ -50,29 +50,29 @@ public final class Accounts {
   private final FairBudget waiting = new FairBudget(WAITING_MAX);
 
   public Accounts(Administration broker, Passwords passwords) {
-    this.shelf = new DocumentCollection<>(broker, "accounts", Stored.class);
+    this.accounts = new DocumentCollection<>(broker, "accounts", Stored.class);
     this.changes = new DocumentCollection<>(broker, "password-changes", Instant.class);
     this.passwords = passwords;
   }
 
   /// Whether no account exists, because nobody has set a password yet.
   public boolean isFresh() {
-    return shelf.isEmpty();
+    return accounts.isEmpty();
   }
 
   public @Nullable Stored get(String username) {
-    return shelf.get(username);
+    return accounts.get(username);
   }
 
   /// Returns the account's password hash, or an empty string if the account does not exist. The
   /// hash changes whenever the password is set, even to the same value.
   public String passwordHash(String username) {
-    Stored account = shelf.get(username);
+    Stored account = accounts.get(username);
     return account == null ? "" : account.passwordHash();
   }
 
   public NavigableSet<String> names() {
-    return shelf.ids();
+    return accounts.ids();
   }
 
   /// @param address the network address of the person who signs in
@@ -84,7 +84,7 @@ public final class Accounts {
     if (!waiting.take(address, 1)) {
       throw ApiException.unavailable("Too many sign-ins are waiting; try again");
     }
-    Stored account = shelf.get(username);
+    Stored account = accounts.get(username);
     String hash = account == null ? null : account.passwordHash();
     var passwordCheck = new FutureTask<>(() -> passwords.matches(username, password, hash));
     try {
@@ -106,7 +106,7 @@ public final class Accounts {
 
   /// @return false if the account already exists
   public boolean create(String username, Role role, String password, Instant now) {
-    return shelf.create(username, new Stored(role, Passwords.hash(password), now));
+    return accounts.create(username, new Stored(role, Passwords.hash(password), now));
   }
 
   public void change(String username, Stored account, Role role, @Nullable String password) {
@@ -114,7 +114,7 @@ public final class Accounts {
     if (password != null) {
       changes.putLater(username, Instant.now());
     }
-    shelf.put(username, new Stored(role, hash, account.createdAt()));
+    accounts.put(username, new Stored(role, hash, account.createdAt()));
   }
 
   /// Whether the account's password was set, or the account removed, after the given time. A change
@@ -128,8 +128,8 @@ public final class Accounts {
   /// administrator.
   void reset(String username, String passwordHash, Instant requestedAt) {
     changes.putLater(username, requestedAt);
-    Stored old = shelf.get(username);
-    shelf.put(
+    Stored old = accounts.get(username);
+    accounts.put(
         username,
         old == null
             ? new Stored(Role.ADMINISTRATOR, passwordHash, Instant.now())
@@ -144,17 +144,17 @@ public final class Accounts {
 
   public boolean drop(String username) {
     changes.putLater(username, Instant.now());
-    return shelf.drop(username);
+    return accounts.drop(username);
   }
 
   /// Whether this account is the only administrator.
   public boolean isLastAdministrator(String username) {
-    Stored account = shelf.get(username);
+    Stored account = accounts.get(username);
     return account != null
         && account.role() == Role.ADMINISTRATOR
         && names().stream()
             .filter(name -> !name.equals(username))
-            .map(shelf::get)
+            .map(accounts::get)
             .noneMatch(other -> other != null && other.role() == Role.ADMINISTRATOR);
   }
 }

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread. Limits: one entry per key.
 final class KeyUses {
-  private static final Duration BETWEEN_WRITES = Duration.ofMinutes(10);
+  private static final Duration WRITE_INTERVAL = Duration.ofMinutes(10);
 
   private record Use(Instant at, Instant writtenAt) {}
 
   private final Store store;
   private final DocumentCollection<Instant> stored;
-  private final Map<String, Use> here = new HashMap<>();
+  private final Map<String, Use> localUses = new HashMap<>();
 
   KeyUses(Administration broker) {
     this.store = broker.store();
@@ -29,17 +29,17 @@ final class KeyUses {
   }
 
   synchronized void note(String id, Instant now) {
-    Use before = here.get(id);
+    Use before = localUses.get(id);
     Instant writtenAt = before == null ? Instant.EPOCH : before.writtenAt;
-    if (now.isAfter(writtenAt.plus(BETWEEN_WRITES)) && store.hasQuorum()) {
+    if (now.isAfter(writtenAt.plus(WRITE_INTERVAL)) && store.hasQuorum()) {
       stored.putLater(id, now);
       writtenAt = now;
     }
-    here.put(id, new Use(now, writtenAt));
+    localUses.put(id, new Use(now, writtenAt));
   }
 
   synchronized @Nullable Instant last(String id) {
-    Use localUse = here.get(id);
+    Use localUse = localUses.get(id);
     Instant storedAt = stored.get(id);
     return localUse != null && (storedAt == null || localUse.at.isAfter(storedAt))
         ? localUse.at
@@ -47,7 +47,7 @@ final class KeyUses {
   }
 
   synchronized void keepOnly(Set<String> ids) {
-    here.keySet().retainAll(ids);
+    localUses.keySet().retainAll(ids);
     stored.ids().stream().filter(id -> !ids.contains(id)).forEach(stored::dropLater);
   }
 }

@@ -42,9 +42,9 @@ public final class PasswordResets implements AutoCloseable {
   public static final String REFUSAL_FILE = "password-refused";
 
   private static final Logger LOG = LoggerFactory.getLogger(PasswordResets.class);
-  private static final String ENDING = ".password-reset";
+  private static final String REQUEST_SUFFIX = ".password-reset";
   private static final int NAMES_SHOWN_MAX = 20;
-  private static final String OF_THE_NODE = "format";
+  private static final String NODE_OWNED_FILE = "format";
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final Path data;
@@ -59,7 +59,7 @@ public final class PasswordResets implements AutoCloseable {
             apply();
             return POLL_INTERVAL;
           });
-  private String logged = "";
+  private String lastLoggedError = "";
 
   public PasswordResets(Path data, Store store, Accounts accounts, Tokens tokens, AuditLog audit) {
     this.data = data;
@@ -79,11 +79,11 @@ public final class PasswordResets implements AutoCloseable {
     if (check.first() != null) {
       throw new IOException(check.first());
     }
-    Path file = data.resolve(System.currentTimeMillis() + "-" + UUID.randomUUID() + ENDING);
+    Path file = data.resolve(System.currentTimeMillis() + "-" + UUID.randomUUID() + REQUEST_SUFFIX);
     Path unfinished = Path.of(file + ".unfinished");
     String where = data.toAbsolutePath().normalize().toString();
     try {
-      UserPrincipal nodeUser = Files.getOwner(data.resolve(OF_THE_NODE));
+      UserPrincipal nodeUser = Files.getOwner(data.resolve(NODE_OWNED_FILE));
       Files.deleteIfExists(data.resolve(REFUSAL_FILE));
       PrivateFiles.write(unfinished, account + "\n" + Passwords.hash(password) + "\n");
       try {
@@ -114,16 +114,17 @@ public final class PasswordResets implements AutoCloseable {
   /// Applies the pending requests, oldest first.
   public void apply() {
     try (Stream<Path> files = Files.list(data)) {
-      for (Path file : files.filter(path -> path.toString().endsWith(ENDING)).sorted().toList()) {
+      for (Path file :
+          files.filter(path -> path.toString().endsWith(REQUEST_SUFFIX)).sorted().toList()) {
         if (store.hasQuorum()) {
           apply(file);
           Files.delete(file);
         }
       }
     } catch (IOException | RuntimeException e) {
-      if (!logged.equals(e.toString())) {
-        logged = e.toString();
-        LOG.warn("`relais store reset-password` does not work at the moment: {}", logged);
+      if (!lastLoggedError.equals(e.toString())) {
+        lastLoggedError = e.toString();
+        LOG.warn("`relais store reset-password` does not work at the moment: {}", lastLoggedError);
       }
     }
   }
@@ -133,7 +134,7 @@ public final class PasswordResets implements AutoCloseable {
     boolean isOwnedByNode =
         Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
             && Files.getOwner(file, LinkOption.NOFOLLOW_LINKS)
-                .equals(Files.getOwner(data.resolve(OF_THE_NODE)));
+                .equals(Files.getOwner(data.resolve(NODE_OWNED_FILE)));
     List<String> lines =
         isOwnedByNode ? new String(Files.readAllBytes(file), UTF_8).lines().toList() : List.of();
     if (lines.size() != 2 || !lines.getLast().startsWith("$")) {

@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
 /// account and address, after which the oldest pair is evicted. Each pair can have [#FREE_FAILURES]
 /// checks in progress.
 public final class SignInLimits {
-  private static final int FREE = 5;
+  private static final int FREE_FAILURES = 5;
   private static final int KNOWN_MAX = 10_000;
   private static final long WAIT_SECONDS_MAX = 300;
-  private static final long FORGOTTEN_SECONDS = 900;
+  private static final long FAILURE_EXPIRY_SECONDS = 900;
 
   private record Failures(int count, long lastSeconds) {}
 
   private final LongSupplier nowSeconds;
   private final Map<String, Failures> known = new LinkedHashMap<>();
-  private final Map<String, Integer> underWay = new HashMap<>();
+  private final Map<String, Integer> inProgress = new HashMap<>();
 
   /// @param nowSeconds a monotonic clock
   public SignInLimits(LongSupplier nowSeconds) {
@@ -58,27 +58,28 @@ public final class SignInLimits {
   private synchronized void begin(String pair, long now) {
     Failures failures = known.get(pair);
     int failed = failures == null ? 0 : failures.count;
-    if (failures != null && failed >= FREE) {
-      long wait = Math.min(WAIT_SECONDS_MAX, 1L << Math.min(30, failed - FREE));
+    if (failures != null && failed >= FREE_FAILURES) {
+      long wait = Math.min(WAIT_SECONDS_MAX, 1L << Math.min(30, failed - FREE_FAILURES));
       long left = failures.lastSeconds + wait - now;
       if (left > 0) {
         throw LimitException.tooManyAttempts(left);
       }
     }
-    int others = underWay.getOrDefault(pair, 0);
-    if (others > 0 && failed + others >= FREE) {
+    int others = inProgress.getOrDefault(pair, 0);
+    if (others > 0 && failed + others >= FREE_FAILURES) {
       throw LimitException.tooManyAttempts(1);
     }
-    underWay.put(pair, others + 1);
+    inProgress.put(pair, others + 1);
   }
 
   private synchronized void end(String pair) {
-    underWay.computeIfPresent(pair, (unused, count) -> count == 1 ? null : count - 1);
+    inProgress.computeIfPresent(pair, (unused, count) -> count == 1 ? null : count - 1);
   }
 
   private synchronized void failed(String pair, long now) {
     @Nullable Failures before = known.remove(pair);
-    int count = before == null || now - before.lastSeconds > FORGOTTEN_SECONDS ? 0 : before.count;
+    int count =
+        before == null || now - before.lastSeconds > FAILURE_EXPIRY_SECONDS ? 0 : before.count;
     known.put(pair, new Failures(count + 1, now)); // reinserted as the newest entry
     if (known.size() > KNOWN_MAX) {
       known.remove(known.keySet().iterator().next());

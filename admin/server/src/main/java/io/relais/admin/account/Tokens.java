@@ -41,10 +41,10 @@ import org.jspecify.annotations.Nullable;
 /// stored sessions per account, and the same number of unstored sessions in total. At the limit, a
 /// new session ends the oldest session.
 public final class Tokens {
-  private static final Duration LIFE = Duration.ofHours(24);
+  private static final Duration LIFETIME = Duration.ofHours(24);
 
   /// The lifetime of a session whose user has chosen to stay signed in.
-  private static final Duration LONG_LIFE = Duration.ofDays(30);
+  private static final Duration LONG_LIFETIME = Duration.ofDays(30);
 
   /// The maximum number of long sessions per account. They expire last, so without this limit they
   /// could crowd out all other sessions.
@@ -84,7 +84,7 @@ public final class Tokens {
   private final KeyCreators creators;
   private final List<SessionProvider> providers;
   private final Store store;
-  private final Map<String, UnstoredSession> unkept = new ConcurrentHashMap<>();
+  private final Map<String, UnstoredSession> unstoredSessions = new ConcurrentHashMap<>();
 
   public Tokens(Administration broker, Accounts accounts, List<SessionProvider> providers) {
     this.providers = providers;
@@ -125,7 +125,7 @@ public final class Tokens {
   private @Nullable Caller ofSession(String token, Instant now) {
     String id = BearerTokens.hash(token);
     StoredSession stored = sessions.get(id);
-    StoredSession session = stored == null ? unkept(id) : stored;
+    StoredSession session = stored == null ? findUnstored(id) : stored;
     if (session == null || !now.isBefore(session.expiresAt())) {
       return null;
     }
@@ -141,8 +141,8 @@ public final class Tokens {
         : new Caller(session.account(), account.role(), id, false, session.expiresAt(), null, null);
   }
 
-  private @Nullable StoredSession unkept(String id) {
-    UnstoredSession unstored = unkept.get(id);
+  private @Nullable StoredSession findUnstored(String id) {
+    UnstoredSession unstored = unstoredSessions.get(id);
     return unstored != null
             && unstored.passwordHash.equals(accounts.passwordHash(unstored.session.account()))
         ? unstored.session
@@ -180,9 +180,9 @@ public final class Tokens {
     String passwordHash = stored.passwordHash();
     boolean canStore = store.hasQuorum();
     boolean isLong = staySignedIn && !first && canStore;
-    var session = new StoredSession(account, first, now.plus(isLong ? LONG_LIFE : LIFE));
+    var session = new StoredSession(account, first, now.plus(isLong ? LONG_LIFETIME : LIFETIME));
     if (!canStore) {
-      holdHere(id, new UnstoredSession(session, passwordHash));
+      addUnstored(id, new UnstoredSession(session, passwordHash));
     } else {
       makeRoom(account, isLong, now);
       sessions.put(id, session);
@@ -196,15 +196,15 @@ public final class Tokens {
     return new Session(token, session.expiresAt(), stored.role(), first);
   }
 
-  private synchronized void holdHere(String id, UnstoredSession session) {
-    if (unkept.size() >= BearerTokens.SESSIONS_MAX) {
-      unkept.remove(
+  private synchronized void addUnstored(String id, UnstoredSession session) {
+    if (unstoredSessions.size() >= BearerTokens.SESSIONS_MAX) {
+      unstoredSessions.remove(
           Collections.min(
-                  unkept.entrySet(),
+                  unstoredSessions.entrySet(),
                   Comparator.comparing(entry -> entry.getValue().session.expiresAt()))
               .getKey());
     }
-    unkept.put(id, session);
+    unstoredSessions.put(id, session);
   }
 
   /// Removes expired sessions, and the oldest ones of this account if there are too many.
@@ -218,7 +218,7 @@ public final class Tokens {
         accountSessions.put(session.expiresAt(), id);
       }
     }
-    NavigableMap<Instant, String> longSessions = accountSessions.tailMap(now.plus(LIFE), false);
+    NavigableMap<Instant, String> longSessions = accountSessions.tailMap(now.plus(LIFETIME), false);
     while (isLong && longSessions.size() >= LONG_SESSIONS_MAX) {
       sessions.drop(longSessions.pollFirstEntry().getValue());
     }
@@ -228,13 +228,13 @@ public final class Tokens {
   }
 
   /// Turns a session into a normal session after it has been used to change the account's password.
-  public void settle(String tokenId, String account, Instant now) {
+  public void promoteSession(String tokenId, String account, Instant now) {
     StoredSession before = sessions.get(tokenId);
-    Instant renewed = now.plus(LIFE);
+    Instant renewed = now.plus(LIFETIME);
     Instant expiresAt =
         before != null && before.expiresAt().isAfter(renewed) ? before.expiresAt() : renewed;
     sessions.put(tokenId, new StoredSession(account, false, expiresAt));
-    unkept.remove(tokenId);
+    unstoredSessions.remove(tokenId);
   }
 
   public void close(String tokenId) throws InterruptedException {
@@ -242,7 +242,7 @@ public final class Tokens {
     if (provider != null) {
       QuorumCheck.require(store);
       provider.signOut(tokenId);
-    } else if (unkept.remove(tokenId) == null) {
+    } else if (unstoredSessions.remove(tokenId) == null) {
       QuorumCheck.require(store);
       sessions.drop(tokenId);
     }
@@ -250,7 +250,7 @@ public final class Tokens {
 
   /// Ends all sessions of an account except one.
   public void closeOthers(String account, String keptId) {
-    unkept
+    unstoredSessions
         .entrySet()
         .removeIf(
             entry ->
@@ -268,7 +268,7 @@ public final class Tokens {
 
   public record Made(String id, String key, StoredKey stored) {}
 
-  public Made makeKey(
+  public Made createKey(
       String name,
       Role role,
       @Nullable Instant expiresAt,

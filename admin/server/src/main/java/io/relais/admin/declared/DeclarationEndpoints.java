@@ -29,11 +29,11 @@ import tools.jackson.databind.node.ObjectNode;
 public final class DeclarationEndpoints {
   private static final String PATH = "/api/v1/declaration";
   private static final int BYTES_MAX = 4 << 20;
-  private static final int NOTED_MAX = 100;
+  private static final int AUDITED_CHANGES_MAX = 100;
 
   private final Declarations declarations;
   private final AuditLog audit;
-  private final Semaphore one = new Semaphore(1);
+  private final Semaphore applyPermit = new Semaphore(1);
 
   public DeclarationEndpoints(Node node, Tokens tokens, Scopes scopes, Passwords passwords) {
     Administration broker = node.broker().administration();
@@ -73,17 +73,17 @@ public final class DeclarationEndpoints {
         .requiresUnscopedKey()
         .takesFile()
         .gives(Difference.class)
-        .handler(this::applyAlone);
+        .handler(this::applyExclusively);
   }
 
-  private Difference applyAlone(Call call) throws IOException {
-    if (!one.tryAcquire()) {
+  private Difference applyExclusively(Call call) throws IOException {
+    if (!applyPermit.tryAcquire()) {
       throw ApiException.unavailable("Another declaration is being checked; try again");
     }
     try {
       return apply(call);
     } finally {
-      one.release();
+      applyPermit.release();
     }
   }
 
@@ -108,7 +108,7 @@ public final class DeclarationEndpoints {
                 difference.changes().size(),
                 "changes",
                 difference.changes().stream()
-                    .limit(NOTED_MAX)
+                    .limit(AUDITED_CHANGES_MAX)
                     .map(
                         change ->
                             String.join(" ", change.action(), change.section(), change.name()))

@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
 public final class AccessEndpoints {
   private static final int NAMED_KEYS_MAX = 100;
   private static final String REVOKE = "revokeKeys";
-  private static final String REVOKE_IS =
+  private static final String REVOKE_DESCRIPTION =
       "Also remove all API keys that it created, directly or through other keys";
 
-  private final Semaphore oneTrial = new Semaphore(1);
+  private final Semaphore trialPermit = new Semaphore(1);
   private final Administration broker;
   private final Accounts accounts;
   private final Tokens tokens;
@@ -70,7 +70,7 @@ public final class AccessEndpoints {
         .gives(Account.class)
         .creates()
         .requiresUnscopedKey()
-        .handler(this::makeAccount);
+        .handler(this::createAccount);
     operations
         .put(
             "/api/v1/accounts/{username}",
@@ -82,7 +82,7 @@ public final class AccessEndpoints {
         .does(this::changeAccount);
     operations
         .delete("/api/v1/accounts/{username}", Role.ADMINISTRATOR, "Remove an account")
-        .query(REVOKE, boolean.class, REVOKE_IS)
+        .query(REVOKE, boolean.class, REVOKE_DESCRIPTION)
         .requiresUnscopedKey()
         .editsEntries("api-keys") // this endpoint can revoke the account's API keys
         .does(this::dropAccount);
@@ -105,7 +105,7 @@ public final class AccessEndpoints {
         .handler(this::makeKey);
     operations
         .delete("/api/v1/keys/{id}", Role.ADMINISTRATOR, "Remove an API key")
-        .query(REVOKE, boolean.class, REVOKE_IS)
+        .query(REVOKE, boolean.class, REVOKE_DESCRIPTION)
         .editsEntries("api-keys")
         .does(this::dropKey);
     operations
@@ -137,7 +137,8 @@ public final class AccessEndpoints {
         .readOnly()
         .gives(RulesTried.class)
         .of(NodeScope.merged(RulesTried.class, Sums::ofTrials))
-        .handler(call -> tried(Arrays.asList(call.body(Rule[].class)), call.query("node") == null));
+        .handler(
+            call -> tryRules(Arrays.asList(call.body(Rule[].class)), call.query("node") == null));
     operations
         .get(
             "/api/v1/audit",
@@ -158,7 +159,7 @@ public final class AccessEndpoints {
     return Pages.of(accounts.names(), call, this::account);
   }
 
-  private Account makeAccount(Call call) {
+  private Account createAccount(Call call) {
     Account given = call.body(Account.class);
     var check = new FieldCheck();
     String username = check.name("username", given.username());
@@ -218,7 +219,7 @@ public final class AccessEndpoints {
     accounts.drop(username);
     tokens.closeOthers(username, "");
     audit.note(call, before, null);
-    settleKeysOf(KeyCreators.ACCOUNT + username, revokes, call);
+    revokeOrReportKeys(KeyCreators.ACCOUNT + username, revokes, call);
   }
 
   // ---- keys
@@ -255,7 +256,7 @@ public final class AccessEndpoints {
 
   /// Revokes the API keys that a removed account or key created, if requested. Otherwise, lists
   /// their IDs in a response header.
-  private void settleKeysOf(String creator, boolean revokes, Call call) {
+  private void revokeOrReportKeys(String creator, boolean revokes, Call call) {
     Set<String> remaining = tokens.keysOf(creator);
     while (revokes && !remaining.isEmpty()) {
       for (String id : remaining) {
@@ -292,7 +293,7 @@ public final class AccessEndpoints {
     List<String> keyScopes = scopes.checked(given.scopes(), role, call.caller(), check);
     check.throwIfAny();
     Tokens.Made created =
-        tokens.makeKey(name, role, given.expiresAt(), keyScopes, call.caller(), now);
+        tokens.createKey(name, role, given.expiresAt(), keyScopes, call.caller(), now);
     audit.note(call, null, key(created.id()));
     return new Key(
         created.id(),
@@ -314,7 +315,7 @@ public final class AccessEndpoints {
       throw ApiException.notFound("There is no API key '" + id + "'");
     }
     audit.note(call, before, null);
-    settleKeysOf(KeyCreators.KEY + id, revokes, call);
+    revokeOrReportKeys(KeyCreators.KEY + id, revokes, call);
   }
 
   // ---- rules
@@ -336,15 +337,15 @@ public final class AccessEndpoints {
   /// Finds out what new rules would change, without applying them.
   ///
   /// @throws ApiException if a rule is invalid. The error names the field
-  private RulesTried tried(List<Rule> proposedRules, boolean withOffline) {
+  private RulesTried tryRules(List<Rule> proposedRules, boolean withOffline) {
     var next = new Rules(AccessRules.parse(proposedRules));
-    if (!oneTrial.tryAcquire()) {
+    if (!trialPermit.tryAcquire()) {
       throw ApiException.unavailable("Other rules are being tested; try again");
     }
     try {
       return new RulesTrial(broker, withOffline, rules.rules(), next).run();
     } finally {
-      oneTrial.release();
+      trialPermit.release();
     }
   }
 }

@@ -16,7 +16,7 @@ import java.time.Instant;
 /// Lists, creates and removes bans.
 public final class BanEndpoints {
   private static final int REASON_MAX = 1_024;
-  private static final Instant LAST = Instant.parse("9999-12-31T23:59:59Z");
+  private static final Instant UNTIL_MAX = Instant.parse("9999-12-31T23:59:59Z");
 
   private final Administration broker;
   private final Bans bans;
@@ -38,11 +38,11 @@ public final class BanEndpoints {
         .takes(Ban.class)
         .gives(Ban.class)
         .creates()
-        .handler(this::make);
+        .handler(this::create);
     operations.delete("/api/v1/bans/{id}", Role.OPERATOR, "Remove a ban").does(this::drop);
   }
 
-  private Ban make(Call call) {
+  private Ban create(Call call) {
     Ban given = call.body(Ban.class);
     var check = new FieldCheck();
     check.present("kind", given.kind(), BanKind.CLIENT);
@@ -59,7 +59,7 @@ public final class BanEndpoints {
     Instant until = given.until();
     check.require(
         until == null || until.isAfter(broker.store().calendar().now()), "until", "is in the past");
-    check.require(until == null || !until.isAfter(LAST), "until", "is after the year 9999");
+    check.require(until == null || !until.isAfter(UNTIL_MAX), "until", "is after the year 9999");
     check.require(given.id() == null, "id", "must be left out; the node sets it");
     check.require(given.createdAt() == null, "createdAt", "must be left out; the node sets it");
     check.require(given.by() == null, "by", "must be left out; the node sets it");

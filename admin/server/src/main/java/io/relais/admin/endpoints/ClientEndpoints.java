@@ -119,7 +119,7 @@ public final class ClientEndpoints {
   }
 
   private Items<Client> clients(Call call) {
-    Predicate<String> idFilter = call.holding("filter").and(ofNode(broker, call));
+    Predicate<String> idFilter = call.substringFilter("filter").and(ofNode(broker, call));
     Boolean connected = call.query("connected") == null ? null : call.flag("connected");
     var check = new FieldCheck();
     AddressRange address = check.range("address", call.query("address"));
@@ -134,11 +134,11 @@ public final class ClientEndpoints {
       List<ClientState> found =
           BrokerAnswers.await(
               broker.clients().busiest(query, idFilter, sort == Sort.BYTES, call.limit()));
-      return new Items<>(busiest(found.stream().map(this::told).toList(), sort, call), null);
+      return new Items<>(busiest(found.stream().map(this::toApi).toList(), sort, call), null);
     }
     Page<ClientState> page =
         BrokerAnswers.await(broker.clients().page(query, idFilter, call.cursor(), call.limit()));
-    List<Client> items = page.items().stream().map(this::told).toList();
+    List<Client> items = page.items().stream().map(this::toApi).toList();
     return new Items<>(items, Call.cursor(page.next()));
   }
 
@@ -175,7 +175,7 @@ public final class ClientEndpoints {
   }
 
   private Client client(Call call) {
-    return told(existing(call.path("clientId")));
+    return toApi(existing(call.path("clientId")));
   }
 
   private ClientState existing(String clientId) {
@@ -186,7 +186,7 @@ public final class ClientEndpoints {
     return state;
   }
 
-  private Client told(ClientState state) {
+  private Client toApi(ClientState state) {
     return new Client(
         state.clientId(),
         state.username(),
@@ -223,7 +223,7 @@ public final class ClientEndpoints {
 
   private void disconnect(Call call) {
     String clientId = call.path("clientId");
-    Client before = told(existing(clientId));
+    Client before = toApi(existing(clientId));
     boolean session = call.flag("session");
     boolean found = BrokerAnswers.await(broker.clients().disconnect(clientId, session));
     if (!found && !session) {
@@ -256,7 +256,7 @@ public final class ClientEndpoints {
             broker.clients().queue(clientId, cursor == null ? 0 : sequence(cursor), limit + 1));
     boolean more = entries.size() > limit;
     return new Items<>(
-        entries.stream().limit(limit).map(this::told).toList(),
+        entries.stream().limit(limit).map(this::toApi).toList(),
         more ? Call.cursor(Long.toString(entries.get(limit).sequence())) : null);
   }
 
@@ -268,8 +268,8 @@ public final class ClientEndpoints {
     }
   }
 
-  private QueuedMessage told(QueueEntry entry) {
-    Payloads.EncodedPayload payload = Payloads.tell(entry.message().payload());
+  private QueuedMessage toApi(QueueEntry entry) {
+    Payloads.EncodedPayload payload = Payloads.encode(entry.message().payload());
     long expires = entry.message().expiresAtMillis();
     return new QueuedMessage(
         entry.sequence(),

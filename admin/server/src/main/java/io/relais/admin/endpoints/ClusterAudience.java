@@ -62,7 +62,7 @@ public final class ClusterAudience {
         .stream()
         .flatMap(Stream::of)
         .distinct()
-        .limit(NearMisses.TOLD_MAX)
+        .limit(NearMisses.REPORTED_MAX)
         .map(detail -> new Explanation.Step("match", "near-miss", detail))
         .toList();
   }

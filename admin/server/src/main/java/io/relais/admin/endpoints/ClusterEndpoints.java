@@ -34,7 +34,7 @@ public final class ClusterEndpoints {
   private static final int PORT_MAX = 65_535 - ClusterSettings.LOG_PORT_OFFSET;
 
   private interface Change {
-    @Nullable Object make(Call call, ClusterControl cluster) throws Refused;
+    @Nullable Object apply(Call call, ClusterControl cluster) throws Refused;
   }
 
   private interface Action {
@@ -101,7 +101,7 @@ public final class ClusterEndpoints {
             "This is a single node. To form a cluster, set cluster.members");
       }
       try {
-        return change.make(call, cluster);
+        return change.apply(call, cluster);
       } catch (Refused e) {
         throw ApiException.conflict(String.valueOf(e.getMessage()));
       }

@@ -41,24 +41,24 @@ public final class DeviceEndpoints {
   record Ids(List<String> ids) {}
 
   /// @param values the maximum number of values to return per device
-  record Wanted(List<String> ids, int values) {}
+  record FactsRequest(List<String> ids, int values) {}
 
-  record Known(List<DeviceFacts> facts) {}
+  record FactsResponse(List<DeviceFacts> facts) {}
 
   private final Administration broker;
   private final AuditLog audit;
-  private final NodeRpc questions;
+  private final NodeRpc rpc;
   private final NodeRpc.Question<Search, Ids> ids;
-  private final NodeRpc.Question<Wanted, Known> facts;
-  private final NodeRpc.Question<String, Boolean> forgetting;
+  private final NodeRpc.Question<FactsRequest, FactsResponse> facts;
+  private final NodeRpc.Question<String, Boolean> forgetRpc;
 
   public DeviceEndpoints(Administration broker, AuditLog audit, NodeRpc rpc) {
     this.broker = broker;
     this.audit = audit;
-    this.questions = rpc;
-    this.ids = rpc.define("device-ids", Search.class, Ids.class, this::ownIds);
-    this.facts = rpc.define("devices", Wanted.class, Known.class, this::ownFacts);
-    this.forgetting = rpc.define("forget-device", String.class, Boolean.class, this::forgetOwn);
+    this.rpc = rpc;
+    this.ids = rpc.define("device-ids", Search.class, Ids.class, this::localIds);
+    this.facts = rpc.define("devices", FactsRequest.class, FactsResponse.class, this::localFacts);
+    this.forgetRpc = rpc.define("forget-device", String.class, Boolean.class, this::forgetLocally);
   }
 
   public void addTo(Operations operations) {
@@ -75,7 +75,7 @@ public final class DeviceEndpoints {
     operations
         .get("/api/v1/devices/{clientId}", Role.VIEWER, "Show a device, with its last values")
         .gives(Device.class)
-        .handler(this::one);
+        .handler(this::show);
     operations
         .delete(
             "/api/v1/devices/{clientId}",
@@ -92,7 +92,7 @@ public final class DeviceEndpoints {
     int maxIds = only == Only.DUPLICATE ? Call.LIMIT_MAX : limit;
     var search = new Search(text, only, call.cursor(), maxIds + 1);
     NodeAnswers<Ids> idResponses =
-        ids.askOthers(search, NodeRpc.SHORT_TIMEOUT).with(questions.self(), ownIds(search));
+        ids.askOthers(search, NodeRpc.SHORT_TIMEOUT).with(rpc.self(), localIds(search));
     List<String> all =
         idResponses.answers().stream()
             .flatMap(nodeIds -> nodeIds.ids.stream())
@@ -100,12 +100,13 @@ public final class DeviceEndpoints {
             .sorted()
             .toList();
     List<String> first = all.subList(0, Math.min(maxIds, all.size()));
-    NodeAnswers<Known> known = askAll(new Wanted(first, 1));
+    NodeAnswers<FactsResponse> known = queryAllNodes(new FactsRequest(first, 1));
     List<Device> page =
-        joined(first, known).stream()
+        mergeFacts(first, known).stream()
             .map(
                 deviceFacts ->
-                    told(deviceFacts.withValues(1), state(deviceFacts, known), call.caller(), null))
+                    toApi(
+                        deviceFacts.withValues(1), state(deviceFacts, known), call.caller(), null))
             .filter(device -> matches(device, only))
             .limit(limit)
             .toList();
@@ -135,21 +136,21 @@ public final class DeviceEndpoints {
     };
   }
 
-  private Device one(Call call) {
+  private Device show(Call call) {
     List<String> id = List.of(call.path("clientId"));
-    NodeAnswers<Known> known = askAll(new Wanted(id, DeviceFacts.VALUES_MAX));
-    List<DeviceFacts> found = joined(id, known);
+    NodeAnswers<FactsResponse> known = queryAllNodes(new FactsRequest(id, DeviceFacts.VALUES_MAX));
+    List<DeviceFacts> found = mergeFacts(id, known);
     if (found.isEmpty()) {
       throw ApiException.notFound(
           "No reachable node has a record of the device '" + id.getFirst() + "'");
     }
-    return told(found.getFirst(), state(found.getFirst(), known), call.caller(), known.missing());
+    return toApi(found.getFirst(), state(found.getFirst(), known), call.caller(), known.missing());
   }
 
   private void forget(Call call) {
     String id = call.path("clientId");
-    var unused = forgetOwn(id);
-    List<String> missing = forgetting.askOthers(id, NodeRpc.LONG_TIMEOUT).missing();
+    var unused = forgetLocally(id);
+    List<String> missing = forgetRpc.askOthers(id, NodeRpc.LONG_TIMEOUT).missing();
     audit.note(call, Map.of("clientId", id), null);
     if (missing != null) {
       throw ApiException.unavailable(
@@ -160,7 +161,7 @@ public final class DeviceEndpoints {
 
   // ---- this node's data
 
-  private Ids ownIds(Search search) {
+  private Ids localIds(Search search) {
     Predicate<String> idFilter =
         id ->
             (search.after == null || id.compareTo(search.after) > 0)
@@ -188,40 +189,38 @@ public final class DeviceEndpoints {
     return new Ids(found.stream().limit(search.most).toList());
   }
 
-  private Known ownFacts(Wanted request) {
-    return new Known(
+  private FactsResponse localFacts(FactsRequest request) {
+    return new FactsResponse(
         BrokerAnswers.await(broker.devices().of(request.ids)).stream()
             .map(deviceFacts -> deviceFacts.withValues(request.values))
             .toList());
   }
 
-  private boolean forgetOwn(String clientId) {
+  private boolean forgetLocally(String clientId) {
     var unused = BrokerAnswers.await(broker.devices().forget(clientId));
     return true;
   }
 
   // ---- merging the data of all nodes
 
-  private NodeAnswers<Known> askAll(Wanted request) {
-    return facts
-        .askOthers(request, NodeRpc.SHORT_TIMEOUT)
-        .with(questions.self(), ownFacts(request));
+  private NodeAnswers<FactsResponse> queryAllNodes(FactsRequest request) {
+    return facts.askOthers(request, NodeRpc.SHORT_TIMEOUT).with(rpc.self(), localFacts(request));
   }
 
   /// Merges the facts from all nodes, sorted by client ID. Includes devices that have only a stored
   /// session, which is all that remains of a device after a restart.
-  private List<DeviceFacts> joined(List<String> clientIds, NodeAnswers<Known> known) {
+  private List<DeviceFacts> mergeFacts(List<String> clientIds, NodeAnswers<FactsResponse> known) {
     var all = new TreeMap<String, DeviceFacts>();
     clientIds.stream()
         .filter(broker.store()::hasSession)
         .forEach(id -> all.put(id, DeviceFacts.of(id)));
-    for (Known ofNode : known.answers()) {
+    for (FactsResponse ofNode : known.answers()) {
       ofNode.facts.forEach(part -> all.merge(part.clientId(), part, DeviceFacts::with));
     }
     return List.copyOf(all.values());
   }
 
-  private Device.State state(DeviceFacts of, NodeAnswers<Known> known) {
+  private Device.State state(DeviceFacts of, NodeAnswers<FactsResponse> known) {
     String node = broker.clients().nodeOf(of.clientId());
     boolean isOnUnreachableNode = node != null && !known.byNode().containsKey(node);
     if (isOnUnreachableNode || of.visits().stream().anyMatch(visit -> visit.reason() == null)) {
@@ -235,7 +234,7 @@ public final class DeviceEndpoints {
     return wasAccepted ? Device.State.OFFLINE : Device.State.REFUSED;
   }
 
-  private Device told(
+  private Device toApi(
       DeviceFacts of, Device.State state, Caller caller, @Nullable List<String> missing) {
     DeviceFacts.Visit last = of.visits().isEmpty() ? null : of.visits().getFirst();
     String reason =
@@ -253,14 +252,16 @@ public final class DeviceEndpoints {
         last == null ? null : last.node(),
         reason,
         of.looksDuplicate(broker.store().logTimeMillis()),
-        told(of.refusedLogin(), caller),
-        told(of.refusedMessage(), caller),
-        of.visits().stream().map(this::told).toList(),
-        of.ownValues().stream().map(value -> told(value, of.mayBeOutdated(value), caller)).toList(),
+        toApi(of.refusedLogin(), caller),
+        toApi(of.refusedMessage(), caller),
+        of.visits().stream().map(this::toApi).toList(),
+        of.ownValues().stream()
+            .map(value -> toApi(value, of.mayBeOutdated(value), caller))
+            .toList(),
         missing);
   }
 
-  private Device.Connection told(DeviceFacts.Visit of) {
+  private Device.Connection toApi(DeviceFacts.Visit of) {
     return new Device.Connection(
         broker.store().calendar().toInstant(of.beginMillis()),
         of.reason() == null ? null : broker.store().calendar().toInstant(of.endMillis()),
@@ -270,7 +271,7 @@ public final class DeviceEndpoints {
         of.node());
   }
 
-  private Device.@Nullable Refusal told(DeviceFacts.@Nullable Refusal of, Caller caller) {
+  private Device.@Nullable Refusal toApi(DeviceFacts.@Nullable Refusal of, Caller caller) {
     return of == null
         ? null
         : new Device.Refusal(
@@ -283,9 +284,9 @@ public final class DeviceEndpoints {
                 : null);
   }
 
-  private Device.Value told(DeviceFacts.Value of, boolean mayBeOutdated, Caller caller) {
+  private Device.Value toApi(DeviceFacts.Value of, boolean mayBeOutdated, Caller caller) {
     Payloads.EncodedPayload payload =
-        caller.maySee(Caller.PAYLOADS) ? Payloads.tell(of.payload()) : null;
+        caller.maySee(Caller.PAYLOADS) ? Payloads.encode(of.payload()) : null;
     return new Device.Value(
         of.topic(),
         broker.store().calendar().toInstant(of.millis()),

@@ -60,7 +60,7 @@ public final class DropEndpoints {
       throw ApiException.invalid("cursor", "is not a cursor from this endpoint");
     }
     return NEWEST_FIRST.page(
-        broker.history().drops().stream().filter(dropFilter).map(this::told), call);
+        broker.history().drops().stream().filter(dropFilter).map(this::toApi), call);
   }
 
   private static Predicate<io.relais.broker.count.Drop> reason(@Nullable String text) {
@@ -91,7 +91,7 @@ public final class DropEndpoints {
     return drop -> Topics.matches(filter, drop.topic());
   }
 
-  private Drop told(io.relais.broker.count.Drop drop) {
+  private Drop toApi(io.relais.broker.count.Drop drop) {
     String node = broker.store().node();
     return new Drop(
         "%013d-%012d-%s".formatted(drop.timeMillis(), drop.number(), node),

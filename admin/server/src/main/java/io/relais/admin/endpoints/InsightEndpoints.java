@@ -88,7 +88,7 @@ public final class InsightEndpoints {
         .handler(this::count);
     operations
         .delete("/api/v1/topic-metrics/{filter}", Role.OPERATOR, "Stop counting a topic filter")
-        .does(this::countNoMore);
+        .does(this::stopCounting);
     operations
         .get(
             "/api/v1/topics", Role.VIEWER, "List the topic filters that clients have subscribed to")
@@ -201,7 +201,7 @@ public final class InsightEndpoints {
     return created;
   }
 
-  private void countNoMore(Call call) {
+  private void stopCounting(Call call) {
     String filter = call.path("filter");
     if (topics.remove(filter) == null) {
       throw ApiException.notFound("'" + filter + "' is not counted");
@@ -241,13 +241,13 @@ public final class InsightEndpoints {
                 .clients()
                 .keptSessions(
                     connected,
-                    call.holding("filter").and(ClientEndpoints.ofNode(broker, call)),
+                    call.substringFilter("filter").and(ClientEndpoints.ofNode(broker, call)),
                     call.cursor(),
                     call.limit()));
-    return new Items<>(page.items().stream().map(this::told).toList(), Call.cursor(page.next()));
+    return new Items<>(page.items().stream().map(this::toApi).toList(), Call.cursor(page.next()));
   }
 
-  private KeptSession told(io.relais.storage.KeptSession session) {
+  private KeptSession toApi(io.relais.storage.KeptSession session) {
     String node = broker.clients().nodeOf(session.clientId());
     return new KeptSession(
         session.clientId(),
@@ -268,11 +268,11 @@ public final class InsightEndpoints {
         BrokerAnswers.await(broker.messages().delayed(call.cursor(0), call.limit() + 1)),
         call,
         delayed -> Long.toString(delayed.id()),
-        this::told);
+        this::toApi);
   }
 
-  private DelayedMessage told(io.relais.storage.DelayedMessage delayed) {
-    Payloads.EncodedPayload payload = Payloads.tell(delayed.message().payload());
+  private DelayedMessage toApi(io.relais.storage.DelayedMessage delayed) {
+    Payloads.EncodedPayload payload = Payloads.encode(delayed.message().payload());
     return new DelayedMessage(
         Long.toString(delayed.id()),
         delayed.message().topic(),
@@ -315,11 +315,11 @@ public final class InsightEndpoints {
                 .clients()
                 .queueEntries(clientId, page.stream().map(InFlight::sequence).toList()));
     return new Items<>(
-        page.stream().map(message -> told(message, entries.get(message.sequence()))).toList(),
+        page.stream().map(message -> toApi(message, entries.get(message.sequence()))).toList(),
         found.size() > limit ? Call.cursor(Long.toString(page.getLast().sequence())) : null);
   }
 
-  private static InFlightMessage told(InFlight message, @Nullable QueueEntry entry) {
+  private static InFlightMessage toApi(InFlight message, @Nullable QueueEntry entry) {
     return new InFlightMessage(
         message.sequence(),
         message.packetId(),

@@ -54,13 +54,13 @@ public final class MessageEndpoints {
   /// The maximum total size of the messages waiting in all event streams.
   private static final long ALL_WAITING_BYTES_MAX = 128 << 20;
 
-  private static final int RETAINED_AT_ONCE = 1_000;
+  private static final int RETAINED_PAGE_SIZE = 1_000;
 
   private final Administration broker;
   private final AuditLog audit;
   private final ClusterAudience audience;
   private final List<MessageInspector> inspectors;
-  private final EventStream.Slots places = new EventStream.Slots(100, "streams are already open");
+  private final EventStream.Slots slots = new EventStream.Slots(100, "streams are already open");
 
   public MessageEndpoints(
       Administration broker,
@@ -167,7 +167,7 @@ public final class MessageEndpoints {
       return properties.build();
     }
     if (given.contentType() != null) {
-      text("properties.contentType", given.contentType(), check);
+      checkString("properties.contentType", given.contentType(), check);
       properties.add(Property.CONTENT_TYPE, given.contentType());
     }
     if (given.responseTopic() != null) {
@@ -198,15 +198,15 @@ public final class MessageEndpoints {
         check.require(false, at, "must be a list with a name and a value");
         continue;
       }
-      text(at, pair.get(0), check);
-      text(at, pair.get(1), check);
+      checkString(at, pair.get(0), check);
+      checkString(at, pair.get(1), check);
       properties.addUser(pair.get(0), pair.get(1));
     }
     return properties.build();
   }
 
   /// Checks that the string is valid in MQTT.
-  private static void text(String field, String text, FieldCheck check) {
+  private static void checkString(String field, String text, FieldCheck check) {
     check.require(text.indexOf('\0') < 0, field, "contains the character U+0000");
     check.require(
         text.getBytes(UTF_8).length <= 65_535, field, "has more than 65535 bytes of UTF-8");
@@ -216,17 +216,17 @@ public final class MessageEndpoints {
 
   /// The buffer of messages that are waiting to be sent on one event stream.
   private static final class Stream implements Tap {
-    final EventStream.Slots places;
+    final EventStream.Slots slots;
     final BlockingQueue<Message> waiting = new ArrayBlockingQueue<>(WAITING_MAX);
     final AtomicLong bytes = new AtomicLong();
     final AtomicLong dropped = new AtomicLong();
 
     Stream(EventStream.Slots slots) {
-      this.places = slots;
+      this.slots = slots;
     }
 
     private long bytesMax() {
-      return Math.min(WAITING_BYTES_MAX, ALL_WAITING_BYTES_MAX / Math.max(1, places.taken()));
+      return Math.min(WAITING_BYTES_MAX, ALL_WAITING_BYTES_MAX / Math.max(1, slots.taken()));
     }
 
     @Override
@@ -255,8 +255,8 @@ public final class MessageEndpoints {
     check.none("filter", filter == null ? null : Topics.problemWithFilter(topicFilter));
     check.throwIfAny();
     int qosMax = call.number("qos", 2, 0, 2);
-    var stream = new Stream(places);
-    try (var unused = places.take(call)) {
+    var stream = new Stream(slots);
+    try (var unused = slots.take(call)) {
       broker.messages().tap(topicFilter, stream);
       BrokerAnswers.await(broker.messages().afterAllKnow());
       send(call, topicFilter, qosMax, stream);
@@ -273,14 +273,14 @@ public final class MessageEndpoints {
             : List.of();
     try (EventStream events = EventStream.begin(call, "listening to " + filter)) {
       String after = null;
-      int left = RETAINED_AT_ONCE;
+      int left = RETAINED_PAGE_SIZE;
       do {
         RetainedPage retained =
             BrokerAnswers.await(broker.messages().retained(filter, after, left));
         for (int i = 0; i < retained.messages().size(); i++) {
           events.send(
               "message",
-              told(
+              toApi(
                   retained.messages().get(i),
                   broker.store().calendar().toInstant(retained.storedAtMillis()[i]),
                   qosMax,
@@ -290,9 +290,9 @@ public final class MessageEndpoints {
         after = retained.next();
       } while (after != null && left > 0);
       events.flush();
-      for (Message message = stream.next(); events.goesOn(); message = stream.next()) {
+      for (Message message = stream.next(); events.shouldContinue(); message = stream.next()) {
         if (message != null) {
-          events.send("message", told(message, null, qosMax, viewers));
+          events.send("message", toApi(message, null, qosMax, viewers));
         }
         events.reportDropped(stream.dropped.get());
         if (stream.waiting.isEmpty()) {
@@ -303,7 +303,7 @@ public final class MessageEndpoints {
   }
 
   /// @param retainedAt when the retained message was stored, or null for a live message
-  private io.relais.api.Message told(
+  private io.relais.api.Message toApi(
       Message message,
       @Nullable Instant retainedAt,
       int qosMax,
@@ -314,7 +314,7 @@ public final class MessageEndpoints {
             .filter(Objects::nonNull)
             .findFirst()
             .orElse(null);
-    Payloads.EncodedPayload payload = Payloads.tell(message.payload());
+    Payloads.EncodedPayload payload = Payloads.encode(message.payload());
     return new io.relais.api.Message(
         message.topic(),
         payload.payload(),
@@ -339,7 +339,7 @@ public final class MessageEndpoints {
     List<Retained> items = new ArrayList<>();
     for (int i = 0; i < page.messages().size(); i++) {
       Message message = page.messages().get(i);
-      Payloads.EncodedPayload payload = Payloads.tell(message.payload());
+      Payloads.EncodedPayload payload = Payloads.encode(message.payload());
       items.add(
           new Retained(
               message.topic(),
@@ -383,7 +383,7 @@ public final class MessageEndpoints {
     String after = null;
     do {
       RetainedPage page =
-          BrokerAnswers.await(broker.messages().retained(filter, after, RETAINED_AT_ONCE));
+          BrokerAnswers.await(broker.messages().retained(filter, after, RETAINED_PAGE_SIZE));
       List<CompletableFuture<?>> dropped = new ArrayList<>();
       for (Message message : page.messages()) {
         dropped.add(dropRetained(message.topic()));

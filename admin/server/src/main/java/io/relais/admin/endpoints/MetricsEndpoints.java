@@ -27,18 +27,18 @@ import tools.jackson.databind.node.ArrayNode;
 /// Owner: any thread; the methods may block.
 public final class MetricsEndpoints {
   private static final int NAMES_MAX = 20;
-  private static final String USUAL = "messagesReceived,messagesSent";
+  private static final String DEFAULT_NAMES = "messagesReceived,messagesSent";
 
-  private final MetricsSampler pulse;
-  private final EventStream.Slots places = new EventStream.Slots(100, "streams are already open");
+  private final MetricsSampler sampler;
+  private final EventStream.Slots slots = new EventStream.Slots(100, "streams are already open");
 
-  private final NodeRpc questions;
+  private final NodeRpc rpc;
   private final NodeRpc.Question<Boolean, Overview> latest;
   private @Nullable Overview sum; // guarded by this
 
   public MetricsEndpoints(MetricsSampler sampler, NodeRpc rpc) {
-    this.pulse = sampler;
-    this.questions = rpc;
+    this.sampler = sampler;
+    this.rpc = rpc;
     this.latest = rpc.define("metrics", Boolean.class, Overview.class, unused -> sampler.latest());
   }
 
@@ -47,13 +47,13 @@ public final class MetricsEndpoints {
         .get("/api/v1/metrics", Role.VIEWER, "Show the current metrics")
         .gives(Overview.class)
         .byNode()
-        .handler(call -> current(pulse.latest(), questions.chosen(call)));
+        .handler(call -> current(sampler.latest(), rpc.chosen(call)));
     operations
         .get("/api/v1/metrics/history", Role.VIEWER, "Show past metrics, up to a day back")
         .query(
             "name",
             String.class,
-            "Names of counters or gauges, separated by commas; default " + USUAL)
+            "Names of counters or gauges, separated by commas; default " + DEFAULT_NAMES)
         .query(
             "from", String.class, "Start: a time, or how long ago, for example -10m; default -1h")
         .query("to", String.class, "End: a time, or how long ago; default now")
@@ -76,9 +76,9 @@ public final class MetricsEndpoints {
       return ofCluster(local);
     }
     try {
-      return node.equals(questions.self()) ? local : latest.ask(node, true);
+      return node.equals(rpc.self()) ? local : latest.ask(node, true);
     } catch (IOException e) {
-      throw ApiException.silent(node, e);
+      throw ApiException.nodeNotResponding(node, e);
     }
   }
 
@@ -94,14 +94,14 @@ public final class MetricsEndpoints {
 
   private History history(Call call) {
     var check = new FieldCheck();
-    String given = call.query("name") == null ? USUAL : String.valueOf(call.query("name"));
+    String given = call.query("name") == null ? DEFAULT_NAMES : String.valueOf(call.query("name"));
     List<String> names = List.of(given.split(",", -1));
     check.require(names.size() <= NAMES_MAX, "name", "has more than " + NAMES_MAX + " names");
     for (String name : names) {
       check.require(
-          pulse.names().contains(name),
+          sampler.names().contains(name),
           "name",
-          "'%s' is not one of %s".formatted(name, String.join(", ", pulse.names())));
+          "'%s' is not one of %s".formatted(name, String.join(", ", sampler.names())));
     }
     Instant now = Instant.now();
     Instant from =
@@ -114,7 +114,7 @@ public final class MetricsEndpoints {
     for (String name : names) {
       ArrayNode points = Json.MAPPER.createArrayNode();
       step =
-          pulse.history(
+          sampler.history(
               name,
               from.toEpochMilli(),
               to.toEpochMilli(),
@@ -125,10 +125,10 @@ public final class MetricsEndpoints {
   }
 
   private void live(Call call) throws IOException, InterruptedException {
-    String node = questions.chosen(call);
-    try (var unused = places.take(call);
+    String node = rpc.chosen(call);
+    try (var unused = slots.take(call);
         EventStream events = EventStream.begin(call, "each second")) {
-      for (Overview now = pulse.latest(); events.goesOn(); now = pulse.after(now)) {
+      for (Overview now = sampler.latest(); events.shouldContinue(); now = sampler.after(now)) {
         events.send("metrics", current(now, node));
         events.flush();
       }

@@ -67,7 +67,7 @@ public final class MqttRelayEndpoints {
       throw ApiException.badRequest(
           "This endpoint needs a WebSocket; a proxy must forward the Upgrade and Connection headers");
     }
-    if (!Locality.isOfOwnPage(exchange)) {
+    if (!Locality.isFromOwnPage(exchange)) {
       throw ApiException.forbidden(
           "The Origin header must name this dashboard; a proxy must forward the Host header");
     }
@@ -83,7 +83,7 @@ public final class MqttRelayEndpoints {
       }
       socket.setTcpNoDelay(true);
       socket.getOutputStream().write(upgradeRequest(listener, headers).getBytes(UTF_8));
-      SocketRelay.run(exchange, socket, clock, call::holds);
+      SocketRelay.run(exchange, socket, clock, call::isStillAuthorized);
     }
   }
 

@@ -26,10 +26,10 @@ public final class PastMessageEndpoints {
   private static final Pattern ID = Pattern.compile("\\d+-\\d+-(.+)");
 
   private final History history;
-  private final NodeRpc questions;
+  private final NodeRpc rpc;
 
   public PastMessageEndpoints(History history, NodeRpc rpc) {
-    this.questions = rpc;
+    this.rpc = rpc;
     this.history = history;
   }
 
@@ -52,7 +52,7 @@ public final class PastMessageEndpoints {
             "Explain what happened to a message, and why")
         .gives(PastMessage.class)
         .of(new NodeScope.OfNode(this::nodeOf))
-        .handler(this::one);
+        .handler(this::show);
   }
 
   private Items<PastMessage> list(Call call) {
@@ -72,10 +72,10 @@ public final class PastMessageEndpoints {
                         && (outcome == null || outcome == trace.ending())
                         && (cursor == null || id(trace).compareTo(cursor) < 0),
                 call.limit() + 1));
-    return Pages.first(found, call, this::id, trace -> told(trace, false));
+    return Pages.first(found, call, this::id, trace -> toApi(trace, false));
   }
 
-  private PastMessage one(Call call) {
+  private PastMessage show(Call call) {
     String id = call.path("id");
     List<MessageTrace> found =
         BrokerAnswers.await(history.traces(trace -> id(trace).equals(id), 1));
@@ -84,22 +84,22 @@ public final class PastMessageEndpoints {
           "The node has no record of the message '%s'; traces.messages sets how many messages it keeps"
               .formatted(id));
     }
-    return told(found.getFirst(), true);
+    return toApi(found.getFirst(), true);
   }
 
   /// Returns the ID of a traced message. The IDs sort by time. In a cluster, they end with the node
   /// name.
   private String id(MessageTrace trace) {
-    String node = questions.nameInCluster();
+    String node = rpc.nameInCluster();
     return "%016d-%03d%s".formatted(trace.micros(), trace.loop(), node == null ? "" : "-" + node);
   }
 
   private @Nullable String nodeOf(Call call) {
     Matcher id = ID.matcher(call.path("id"));
-    return id.matches() && questions.others().contains(id.group(1)) ? id.group(1) : null;
+    return id.matches() && rpc.others().contains(id.group(1)) ? id.group(1) : null;
   }
 
-  private PastMessage told(MessageTrace trace, boolean withSteps) {
+  private PastMessage toApi(MessageTrace trace, boolean withSteps) {
     List<PastMessage.Step> steps =
         withSteps
             ? trace.steps().stream()
@@ -120,6 +120,6 @@ public final class PastMessageEndpoints {
         trace.payloadBytes(),
         trace.ending().label(),
         steps,
-        questions.self());
+        rpc.self());
   }
 }

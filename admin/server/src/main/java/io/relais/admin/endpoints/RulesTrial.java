@@ -85,7 +85,7 @@ final class RulesTrial {
     return full;
   }
 
-  private static boolean goesByTheRules(Client client) {
+  private static boolean usesAccessRules(Client client) {
     return client.grant().rules() == null;
   }
 
@@ -102,7 +102,7 @@ final class RulesTrial {
       }
       checkedPublishes++;
       Client client = trace.client();
-      if (client != null && goesByTheRules(client) && !Topics.isReserved(trace.topic())) {
+      if (client != null && usesAccessRules(client) && !Topics.isReserved(trace.topic())) {
         Finding was = published(before, client, trace);
         Finding will = published(after, client, trace);
         note("publish", client.clientId(), client.username(), trace.topic(), was, will);
@@ -184,7 +184,7 @@ final class RulesTrial {
         return false;
       }
       checkedSubscriptions++;
-      if (goesByTheRules(client) && mayDiffer(was, will, client, subscription)) {
+      if (usesAccessRules(client) && mayDiffer(was, will, client, subscription)) {
         note(
             "subscribe",
             client.clientId(),

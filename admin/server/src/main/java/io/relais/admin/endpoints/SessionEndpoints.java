@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 public final class SessionEndpoints {
   /// How long the first password works after startup. Requests through some proxies on this machine
   /// appear to be local, so without this limit, remote users could use the password indefinitely.
-  private static final long KNOWN_NANOS = TimeUnit.HOURS.toNanos(1);
+  private static final long FIRST_PASSWORD_LIFETIME_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private final Accounts accounts;
   private final Tokens tokens;
@@ -64,14 +64,14 @@ public final class SessionEndpoints {
         .handler(
             call ->
                 new FirstPassword(
-                    isKnownPassword(call),
+                    acceptsFirstPassword(call),
                     hasExpired(call) ? Boolean.TRUE : null,
                     tokens.providerName()));
 
     operations
         .get("/api/v1/session", Role.VIEWER, "Show your account, and when your session expires")
         .gives(SignedIn.class)
-        .handler(SessionEndpoints::whoAsks);
+        .handler(SessionEndpoints::describeCaller);
     operations
         .put("/api/v1/session/password", Role.VIEWER, "Change your password")
         .takes(PasswordChange.class)
@@ -103,10 +103,10 @@ public final class SessionEndpoints {
           "The password 'public' has expired: it works for an hour after startup. Restart the node, or"
               + " run `relais store reset-password`");
     }
-    boolean first = triesFirst && isKnownPassword(call);
+    boolean first = triesFirst && acceptsFirstPassword(call);
     Accounts.Stored account =
         limits.attempt(
-            guessed(username),
+            failureKey(username),
             call.exchange().addressBlock(),
             () ->
                 first
@@ -120,24 +120,24 @@ public final class SessionEndpoints {
 
   /// Returns the key under which failed sign-ins are counted. The key includes the password hash,
   /// so a new password works immediately.
-  private String guessed(String username) {
+  private String failureKey(String username) {
     return username + '\n' + accounts.passwordHash(username);
   }
 
   /// Whether this caller may use the password `public`.
-  private boolean isKnownPassword(Call call) {
-    return isFirstVisitor(call) && System.nanoTime() - startNanos < KNOWN_NANOS;
+  private boolean acceptsFirstPassword(Call call) {
+    return isFirstVisitor(call) && System.nanoTime() - startNanos < FIRST_PASSWORD_LIFETIME_NANOS;
   }
 
   private boolean hasExpired(Call call) {
-    return isFirstVisitor(call) && System.nanoTime() - startNanos >= KNOWN_NANOS;
+    return isFirstVisitor(call) && System.nanoTime() - startNanos >= FIRST_PASSWORD_LIFETIME_NANOS;
   }
 
   private boolean isFirstVisitor(Call call) {
     return knownPassword && accounts.isFresh() && Locality.isLocal(call.exchange());
   }
 
-  private static SignedIn whoAsks(Call call) {
+  private static SignedIn describeCaller(Call call) {
     Caller caller = call.caller();
     return new SignedIn(caller.plainName(), caller.role(), caller.expiresAt(), caller.mustChange());
   }
@@ -172,7 +172,7 @@ public final class SessionEndpoints {
     } else {
       Accounts.Stored account =
           limits.attempt(
-              guessed(caller.name()),
+              failureKey(caller.name()),
               call.exchange().addressBlock(),
               () -> accounts.signIn(call.exchange().addressBlock(), caller.name(), current));
       if (account == null) {
@@ -180,7 +180,7 @@ public final class SessionEndpoints {
       }
       accounts.change(caller.name(), account, account.role(), newPassword);
     }
-    tokens.settle(caller.tokenId(), caller.name(), Instant.now());
+    tokens.promoteSession(caller.tokenId(), caller.name(), Instant.now());
     tokens.closeOthers(caller.name(), caller.tokenId());
     audit.note(call, null, null);
   }

@@ -64,17 +64,18 @@ public final class StoreEndpoints {
   private void backup(Call call, @Nullable String passphrase) throws IOException {
     node.api().audit().note(call, null, null);
     Exchange exchange = call.exchange();
-    node.backups().write(new Late(exchange), !call.flag("withoutHistory"), passphrase);
+    node.backups()
+        .write(new LazyResponseStream(exchange), !call.flag("withoutHistory"), passphrase);
     exchange.getResponseBody().close();
   }
 
   /// Delays the response headers until the first byte is written, so that an error can still be
   /// reported until then.
-  private static final class Late extends OutputStream {
+  private static final class LazyResponseStream extends OutputStream {
     private final Exchange exchange;
     private @Nullable OutputStream out;
 
-    Late(Exchange exchange) {
+    LazyResponseStream(Exchange exchange) {
       this.exchange = exchange;
     }
 

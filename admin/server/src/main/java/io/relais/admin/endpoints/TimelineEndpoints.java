@@ -31,15 +31,15 @@ public final class TimelineEndpoints {
       ListOrder.ascending(TimelineEndpoints::id);
 
   private final History history;
-  private final NodeRpc questions;
-  private final NodeRpc.Question<RemoteWatches.Fetch, RemoteWatches.Batch> elsewhere;
-  private final EventStream.Slots places =
+  private final NodeRpc rpc;
+  private final NodeRpc.Question<RemoteWatches.Fetch, RemoteWatches.Batch> remoteEntries;
+  private final EventStream.Slots slots =
       new EventStream.Slots(20, "timelines are already being followed");
 
   public TimelineEndpoints(History history, NodeRpc rpc, RemoteWatches watches) {
     this.history = history;
-    this.questions = rpc;
-    this.elsewhere =
+    this.rpc = rpc;
+    this.remoteEntries =
         rpc.define(
             "timeline", RemoteWatches.Fetch.class, RemoteWatches.Batch.class, watches::fetch);
   }
@@ -66,7 +66,7 @@ public final class TimelineEndpoints {
   private Items<TimelineEntry> timeline(Call call) {
     return OLDEST_FIRST.page(
         BrokerAnswers.await(history.timeline(call.path("clientId"))).stream()
-            .map(entry -> WaitingEntries.told(entry, 0, questions.nameInCluster())),
+            .map(entry -> WaitingEntries.toApi(entry, 0, rpc.nameInCluster())),
         call);
   }
 
@@ -84,7 +84,7 @@ public final class TimelineEndpoints {
     call.caller().needsForPayloads(payloadBytes);
     var waiting = new WaitingEntries();
     Watch watch = Watch.client(clientId, payloadBytes, waiting);
-    try (var unused = places.take(call)) {
+    try (var unused = slots.take(call)) {
       var unused2 = BrokerAnswers.await(history.watch(watch));
       send(call, new RemoteWatches.Fetch(UUID.randomUUID(), clientId, payloadBytes), waiting);
     } finally {
@@ -95,10 +95,10 @@ public final class TimelineEndpoints {
   private void send(Call call, RemoteWatches.Fetch fetch, WaitingEntries waiting)
       throws IOException, InterruptedException {
     // Make all nodes start watching the client before the stream begins.
-    NodeAnswers<RemoteWatches.Batch> others = elsewhere.askOthers(fetch, NodeRpc.LONG_TIMEOUT);
+    NodeAnswers<RemoteWatches.Batch> others = remoteEntries.askOthers(fetch, NodeRpc.LONG_TIMEOUT);
     long droppedElsewhere = 0;
     try (EventStream events = EventStream.begin(call, "watching")) {
-      while (events.goesOn()) {
+      while (events.shouldContinue()) {
         for (RemoteWatches.Batch batch : others.answers()) {
           for (TimelineEntry entry : batch.entries()) {
             events.send("packet", entry);
@@ -108,20 +108,20 @@ public final class TimelineEndpoints {
         events.reportMissingNodes(others.missing());
         events.reportDropped(waiting.dropped() + droppedElsewhere);
         events.flush();
-        sendOwn(events, fetch.payloadBytes(), waiting);
-        others = elsewhere.askOthers(fetch, NodeRpc.SHORT_TIMEOUT);
+        sendLocalEntries(events, fetch.payloadBytes(), waiting);
+        others = remoteEntries.askOthers(fetch, NodeRpc.SHORT_TIMEOUT);
       }
     }
   }
 
   /// Sends this node's entries until it is time to poll the other nodes again.
-  private void sendOwn(EventStream events, int payloadBytes, WaitingEntries waiting)
+  private void sendLocalEntries(EventStream events, int payloadBytes, WaitingEntries waiting)
       throws IOException, InterruptedException {
     long endNanos = System.nanoTime() + FETCH_NANOS;
     for (long left; (left = endNanos - System.nanoTime()) > 0; ) {
       var entry = waiting.next(left);
       if (entry != null) {
-        events.send("packet", WaitingEntries.told(entry, payloadBytes, questions.nameInCluster()));
+        events.send("packet", WaitingEntries.toApi(entry, payloadBytes, rpc.nameInCluster()));
       }
       if (waiting.isEmpty()) {
         events.flush();

@@ -29,21 +29,21 @@ import java.util.stream.Stream;
 /// The endpoints for traces.
 public final class TraceEndpoints {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,63}");
-  private static final int SECONDS = 300;
+  private static final int DEFAULT_SECONDS = 300;
   private static final int SECONDS_MAX = 86_400;
-  private static final long BYTES = 16 << 20;
+  private static final long DEFAULT_BYTES = 16 << 20;
   private static final long BYTES_MIN = 1_024;
   private static final int BUFFER_BYTES = 64 * 1024;
 
   private final Traces traces;
-  private final ClusterTraces whole;
-  private final NodeRpc questions;
+  private final ClusterTraces clusterTraces;
+  private final NodeRpc rpc;
   private final AuditLog audit;
 
   public TraceEndpoints(Traces traces, AuditLog audit, NodeRpc rpc) {
     this.traces = traces;
-    this.whole = new ClusterTraces(traces, rpc);
-    this.questions = rpc;
+    this.clusterTraces = new ClusterTraces(traces, rpc);
+    this.rpc = rpc;
     this.audit = audit;
   }
 
@@ -66,7 +66,7 @@ public final class TraceEndpoints {
         .get("/api/v1/traces/{name}", Role.OPERATOR, "Show a trace")
         .gives(Trace.class)
         .byNode()
-        .handler(this::one);
+        .handler(this::show);
     operations
         .get(
             "/api/v1/traces/{name}/download", Role.OPERATOR, "Download a trace, one line per entry")
@@ -87,7 +87,7 @@ public final class TraceEndpoints {
   }
 
   private Items<Trace> list(Call call) {
-    Items<Trace> all = whole.list(questions.chosen(call));
+    Items<Trace> all = clusterTraces.list(rpc.chosen(call));
     Items<Trace> page = ListOrder.ascending(Trace::name).page(all.items().stream(), call);
     return new Items<>(page.items(), page.next(), all.missing());
   }
@@ -116,10 +116,11 @@ public final class TraceEndpoints {
     }
     var unused = check.range("address", request.address());
     check.none("topic", request.topic() == null ? null : Topics.problemWithFilter(request.topic()));
-    int seconds = request.seconds() == null ? SECONDS : request.seconds();
+    int seconds = request.seconds() == null ? DEFAULT_SECONDS : request.seconds();
     check.require(seconds >= 1 && seconds <= SECONDS_MAX, "seconds", "must be 1 to " + SECONDS_MAX);
     long bytesMax = traces.bytesMax();
-    long bytes = request.maxBytes() == null ? Math.min(BYTES, bytesMax) : request.maxBytes();
+    long bytes =
+        request.maxBytes() == null ? Math.min(DEFAULT_BYTES, bytesMax) : request.maxBytes();
     check.require(
         bytes >= BYTES_MIN && bytes <= bytesMax,
         "maxBytes",
@@ -151,13 +152,13 @@ public final class TraceEndpoints {
             call.caller().name(),
             traces.node(),
             null);
-    Trace started = whole.start(trace);
+    Trace started = clusterTraces.start(trace);
     audit.note(call, null, started);
     return started;
   }
 
-  private Trace one(Call call) {
-    Trace trace = whole.get(call.path("name"), questions.chosen(call));
+  private Trace show(Call call) {
+    Trace trace = clusterTraces.get(call.path("name"), rpc.chosen(call));
     if (trace == null) {
       throw notFound(call);
     }
@@ -178,9 +179,11 @@ public final class TraceEndpoints {
             "is '" + format + "', but must be json or text")
         .throwIfAny();
     String name = call.path("name");
-    String chosen = questions.chosen(call);
+    String chosen = rpc.chosen(call);
     List<String> nodes =
-        whole.nodesOf(name).stream().filter(node -> chosen == null || chosen.equals(node)).toList();
+        clusterTraces.nodesOf(name).stream()
+            .filter(node -> chosen == null || chosen.equals(node))
+            .toList();
     if (nodes.isEmpty()) {
       throw notFound(call);
     }
@@ -191,19 +194,20 @@ public final class TraceEndpoints {
         .set("Content-Type", text ? "text/plain; charset=utf-8" : "application/x-ndjson");
     exchange.sendResponseHeaders(200, 0);
     try (var out = new BufferedOutputStream(exchange.getResponseBody(), BUFFER_BYTES)) {
-      whole.write(name, nodes, text ? TimelineEntry::line : Json.MAPPER::writeValueAsString, out);
+      clusterTraces.write(
+          name, nodes, text ? TimelineEntry::line : Json.MAPPER::writeValueAsString, out);
     }
   }
 
   private Trace stop(Call call) {
-    whole.stop(call.path("name"));
-    Trace ended = one(call);
+    clusterTraces.stop(call.path("name"));
+    Trace ended = show(call);
     audit.note(call, null, ended);
     return ended;
   }
 
   private void remove(Call call) {
-    Trace before = one(call);
+    Trace before = show(call);
     traces.remove(before.name());
     audit.note(call, before, null);
   }

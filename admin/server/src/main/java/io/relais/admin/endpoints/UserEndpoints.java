@@ -75,7 +75,7 @@ public final class UserEndpoints {
         .handler(
             call ->
                 new Items<>(
-                    broker.access().authentication().stream().map(UserEndpoints::told).toList(),
+                    broker.access().authentication().stream().map(UserEndpoints::toApi).toList(),
                     null));
     operations
         .get("/api/v1/users", Role.OPERATOR, "List MQTT users")
@@ -88,7 +88,7 @@ public final class UserEndpoints {
         .gives(User.class)
         .creates()
         .editsEntries("users")
-        .handler(this::makeUser);
+        .handler(this::createUser);
     operations
         .get(
             "/api/v1/users/login-time",
@@ -142,7 +142,7 @@ public final class UserEndpoints {
     Set<String> inFile = users.namesInFile();
     var names = new TreeSet<String>(broker.store().users().names());
     names.addAll(inFile);
-    names.removeIf(call.holding("filter").negate());
+    names.removeIf(call.substringFilter("filter").negate());
     return Pages.of(
         names,
         call,
@@ -169,7 +169,7 @@ public final class UserEndpoints {
     return hash != null && Passwords.isScram(hash);
   }
 
-  private void notInFile(String username) {
+  private void requireNotInFile(String username) {
     if (users.namesInFile().contains(username)) {
       throw ApiException.conflict(
           "The user '%s' is in the password file; change it there with 'relais passwd', or see 'relais ctl users copy-to-store'"
@@ -187,14 +187,14 @@ public final class UserEndpoints {
     return problem == null ? given.stream().distinct().toList() : List.of();
   }
 
-  private User makeUser(Call call) {
+  private User createUser(Call call) {
     UserChange given = call.body(UserChange.class);
     var check = new FieldCheck();
     String username = check.name("username", given.username());
     String password = check.password("password", given.password());
     List<String> groups = groups(given.groups(), check);
     check.throwIfAny();
-    notInFile(username);
+    requireNotInFile(username);
     String hash = hash(password, Boolean.TRUE.equals(given.scram()));
     if (BrokerAnswers.found(
         broker.submit(
@@ -225,7 +225,7 @@ public final class UserEndpoints {
             ? null
             : check.password("password", given.password());
     check.throwIfAny();
-    notInFile(username);
+    requireNotInFile(username);
     User before = user(username);
     boolean scram = Objects.requireNonNullElse(given.scram(), before.scram());
     String hash = password == null ? null : hash(password, scram);
@@ -263,7 +263,7 @@ public final class UserEndpoints {
 
   private void dropUser(Call call) {
     String username = call.path("username");
-    notInFile(username);
+    requireNotInFile(username);
     User before = user(username);
     if (!BrokerAnswers.found(broker.submit(new Command.DropUser(username)))) {
       throw noUser(username);
@@ -271,7 +271,7 @@ public final class UserEndpoints {
     audit.note(call, before, null);
   }
 
-  private static AuthenticationSource told(Authentication.SourceCounts source) {
+  private static AuthenticationSource toApi(Authentication.SourceCounts source) {
     return new AuthenticationSource(
         source.name(), source.configured(), source.accepted(), source.refused());
   }
@@ -279,9 +279,9 @@ public final class UserEndpoints {
   // ---- import
 
   /// The maximum number of plaintext passwords in an import, because hashing is slow.
-  private static final int HASHED_MAX = 1_000;
+  private static final int PLAINTEXT_PASSWORDS_MAX = 1_000;
 
-  private static final int NAMES_NOTED_MAX = 100;
+  private static final int AUDITED_NAMES_MAX = 100;
 
   /// The result of an import.
   private static final class Report {
@@ -293,7 +293,7 @@ public final class UserEndpoints {
       refusals.add(new Refusal(line.line(), line.user().username(), reason));
     }
 
-    UsersImported told(boolean dryRun) {
+    UsersImported toApi(boolean dryRun) {
       refusals.sort(Comparator.comparingInt(Refusal::line));
       return new UsersImported(
           dryRun, added.size(), replaced.size(), refusals.size(), List.copyOf(refusals));
@@ -306,14 +306,16 @@ public final class UserEndpoints {
     boolean dryRun = call.flag("dryRun");
     List<UserFile.Line> lines = UserFile.read(call.bytes(), format);
     long toHash = lines.stream().filter(line -> line.user().password() != null).count();
-    if (toHash > HASHED_MAX) {
+    if (toHash > PLAINTEXT_PASSWORDS_MAX) {
       throw ApiException.invalid(
           "body",
           "has %d passwords that must be hashed, but the limit is %d; import it in parts"
-              .formatted(toHash, HASHED_MAX));
+              .formatted(toHash, PLAINTEXT_PASSWORDS_MAX));
     }
     return audited(
-        call, take(call, lines, users.namesInFile(), replace, dryRun, call.flag("scram")), dryRun);
+        call,
+        importLines(call, lines, users.namesInFile(), replace, dryRun, call.flag("scram")),
+        dryRun);
   }
 
   /// Copies the users of the password file to the store. The file takes precedence while it is
@@ -331,7 +333,7 @@ public final class UserEndpoints {
       throw ApiException.conflict(
           "This node has no users in a password file. To add users from another file, import it");
     }
-    return audited(call, take(call, lines, Set.of(), true, false, false), false);
+    return audited(call, importLines(call, lines, Set.of(), true, false, false), false);
   }
 
   private GeneratedUsers generate(Call call) {
@@ -355,7 +357,7 @@ public final class UserEndpoints {
     }
     boolean replace = Boolean.TRUE.equals(given.replace());
     List<Refusal> refusals =
-        audited(call, take(call, lines, users.namesInFile(), replace, false, false), false)
+        audited(call, importLines(call, lines, users.namesInFile(), replace, false, false), false)
             .refusals();
     refusals.reversed().forEach(refusal -> generated.remove(refusal.line() - 1));
     return new GeneratedUsers(generated, refusals);
@@ -373,9 +375,9 @@ public final class UserEndpoints {
               "added", report.added.size(),
               "replaced", report.replaced.size(),
               "refused", report.refusals.size(),
-              "users", changed.stream().limit(NAMES_NOTED_MAX).toList()));
+              "users", changed.stream().limit(AUDITED_NAMES_MAX).toList()));
     }
-    return report.told(dryRun);
+    return report.toApi(dryRun);
   }
 
   private static UserFile.Format format(@Nullable String requested) {
@@ -395,7 +397,7 @@ public final class UserEndpoints {
   private record Sent(
       UserFile.Line line, String username, boolean isNew, CompletableFuture<Outcome> answer) {}
 
-  private Report take(
+  private Report importLines(
       Call call,
       List<UserFile.Line> lines,
       Set<String> inFile,

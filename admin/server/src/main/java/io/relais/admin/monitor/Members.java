@@ -73,7 +73,7 @@ public final class Members implements MetricsSampler.Watcher {
     this.address = address;
     this.ready = ready;
     this.data = data;
-    broker.store().tellAbout(() -> Json.MAPPER.writeValueAsString(own()));
+    broker.store().tellAbout(() -> Json.MAPPER.writeValueAsString(localReport()));
   }
 
   /// Returns [#READY], `draining`, `no-quorum` or `starting`. A node that has fallen behind and
@@ -99,7 +99,7 @@ public final class Members implements MetricsSampler.Watcher {
     }
   }
 
-  private NodeReport own() {
+  private NodeReport localReport() {
     ClusterView cluster = broker.store().cluster();
     return new NodeReport(
         state(),
@@ -117,9 +117,9 @@ public final class Members implements MetricsSampler.Watcher {
     String self = broker.store().node();
     ClusterView cluster = broker.store().cluster();
     if (cluster == null) {
-      return List.of(node(self, "single", address.get(), own(), 0));
+      return List.of(node(self, "single", address.get(), localReport(), 0));
     }
-    Map<String, @Nullable NodeReport> reports = ask(self, cluster);
+    Map<String, @Nullable NodeReport> reports = collectReports(self, cluster);
     long newest =
         reports.values().stream()
             .mapToLong(report -> report == null ? 0 : report.committed)
@@ -134,7 +134,7 @@ public final class Members implements MetricsSampler.Watcher {
   }
 
   /// Requests the reports of all nodes in parallel.
-  private Map<String, @Nullable NodeReport> ask(String self, ClusterView cluster) {
+  private Map<String, @Nullable NodeReport> collectReports(String self, ClusterView cluster) {
     var names = new TreeSet<>(cluster.addresses().keySet());
     names.addAll(cluster.members());
     Map<String, CompletableFuture<@Nullable NodeReport>> pending = new LinkedHashMap<>();
@@ -142,7 +142,8 @@ public final class Members implements MetricsSampler.Watcher {
       for (String name : names) {
         pending.put(
             name,
-            CompletableFuture.supplyAsync(() -> name.equals(self) ? own() : about(name), threads));
+            CompletableFuture.supplyAsync(
+                () -> name.equals(self) ? localReport() : about(name), threads));
       }
     }
     Map<String, @Nullable NodeReport> reports = new LinkedHashMap<>();
@@ -194,20 +195,20 @@ public final class Members implements MetricsSampler.Watcher {
         report.connections,
         report.uptimeSeconds,
         Math.max(0, newest - report.applied),
-        whole(gauges.get("leaderChanges")),
+        toLong(gauges.get("leaderChanges")),
         gauges.get("replicationMillisP99"),
         rates.get("messagesReceived"),
         rates.get("messagesSent"),
         gauges.get("cpuPercent"),
         report.log,
-        whole(gauges.get("heapUsedBytes")),
-        whole(gauges.get("heapMaxBytes")),
+        toLong(gauges.get("heapUsedBytes")),
+        toLong(gauges.get("heapMaxBytes")),
         report.disk == null ? null : report.disk.freeBytes,
         report.disk == null ? null : report.disk.totalBytes,
         control != null && control.isUpgradePending());
   }
 
-  private static @Nullable Long whole(@Nullable Double gauge) {
+  private static @Nullable Long toLong(@Nullable Double gauge) {
     return gauge == null ? null : gauge.longValue();
   }
 }

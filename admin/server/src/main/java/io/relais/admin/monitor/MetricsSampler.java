@@ -43,7 +43,7 @@ public final class MetricsSampler implements AutoCloseable {
   private final List<Watcher> watchers;
   private final RingBuffer fine;
   private final RingBuffer coarse;
-  private final CounterSample[] looks = new CounterSample[COARSE_SECONDS + 1]; // newest first
+  private final CounterSample[] samples = new CounterSample[COARSE_SECONDS + 1]; // newest first
   private final long startNanos;
   private final Clock clock;
   private final Worker worker = Worker.platform("pulse", this::sample);
@@ -63,7 +63,7 @@ public final class MetricsSampler implements AutoCloseable {
     fine = new RingBuffer(names.size(), FINE_HOURS * 3600 / FINE_SECONDS, FINE_SECONDS);
     coarse = new RingBuffer(names.size(), COARSE_HOURS * 3600 / COARSE_SECONDS, COARSE_SECONDS);
     CounterSample first = count();
-    java.util.Arrays.fill(looks, first);
+    java.util.Arrays.fill(samples, first);
     latest = overview(first);
   }
 
@@ -75,7 +75,7 @@ public final class MetricsSampler implements AutoCloseable {
   /// Takes a sample and returns the delay until the next one. Keeps a fixed rate, but catches up on
   /// at most one missed sample.
   private Duration sample() {
-    Overview now = beat();
+    Overview now = recordSample();
     watchers.forEach(watcher -> watcher.onSample(now));
     long nanos = clock.nanos();
     long pause = Math.max(0, dueNanos + PERIOD.toNanos() - nanos);
@@ -89,10 +89,10 @@ public final class MetricsSampler implements AutoCloseable {
         measures.counters().values().stream().mapToLong(LongSupplier::getAsLong).toArray());
   }
 
-  private synchronized Overview beat() {
+  private synchronized Overview recordSample() {
     CounterSample now = count();
-    System.arraycopy(looks, 0, looks, 1, looks.length - 1);
-    looks[0] = now;
+    System.arraycopy(samples, 0, samples, 1, samples.length - 1);
+    samples[0] = now;
     latest = overview(now);
     seconds++;
     keep(fine);
@@ -116,8 +116,8 @@ public final class MetricsSampler implements AutoCloseable {
   }
 
   private double[] rates(int overSeconds) {
-    CounterSample now = looks[0];
-    CounterSample before = looks[overSeconds];
+    CounterSample now = samples[0];
+    CounterSample before = samples[overSeconds];
     double elapsed = (now.nanos - before.nanos) / 1e9;
     double[] rates = new double[now.counts.length];
     for (int i = 0; i < rates.length; i++) {

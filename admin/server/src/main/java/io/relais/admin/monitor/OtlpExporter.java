@@ -68,9 +68,9 @@ public final class OtlpExporter implements AutoCloseable {
         && encoding == OtlpConfiguration.Encoding.AUTO
         && post(content, !sendsJson) == null) {
       sendsJson = !sendsJson;
-      tell(null);
+      logStatusChange(null);
     } else {
-      tell(first);
+      logStatusChange(first);
     }
     return settings.interval();
   }
@@ -99,7 +99,7 @@ public final class OtlpExporter implements AutoCloseable {
   }
 
   /// Logs one line when sending starts to fail, and one when it works again.
-  private void tell(@Nullable String problem) {
+  private void logStatusChange(@Nullable String problem) {
     boolean works = problem == null;
     if (!works && !failing) {
       LOG.warn(

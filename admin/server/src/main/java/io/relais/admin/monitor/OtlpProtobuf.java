@@ -60,16 +60,16 @@ final class OtlpProtobuf {
       out.writeBytes(ByteBuffer.allocate(Long.BYTES).putLong(Long.reverseBytes(bits)).array());
     } else if (value.isBoolean() || value.isInt()) {
       out.write(tag);
-      writeVariable(value.isInt() ? value.intValue() : value.booleanValue() ? 1 : 0, out);
+      writeVarint(value.isInt() ? value.intValue() : value.booleanValue() ? 1 : 0, out);
     } else {
       byte[] bytes = value.isObject() ? message(field, value) : value.stringValue().getBytes(UTF_8);
       out.write(tag | SIZED);
-      writeVariable(bytes.length, out);
+      writeVarint(bytes.length, out);
       out.writeBytes(bytes);
     }
   }
 
-  private static void writeVariable(int number, ByteArrayOutputStream out) {
+  private static void writeVarint(int number, ByteArrayOutputStream out) {
     int rest = number;
     for (; rest > 0x7F; rest >>>= 7) {
       out.write(rest | 0x80);

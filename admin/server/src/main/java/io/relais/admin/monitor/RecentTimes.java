@@ -14,7 +14,7 @@ final class RecentTimes implements DoubleSupplier {
   private static final int PERCENT = 99;
 
   private final List<TimeCounts> sources;
-  private final long[][] looks = new long[SECONDS][TimeCounts.COUNTS];
+  private final long[][] snapshots = new long[SECONDS][TimeCounts.COUNTS];
   private int next; // index of the oldest snapshot
 
   RecentTimes(List<TimeCounts> sources) {
@@ -27,9 +27,9 @@ final class RecentTimes implements DoubleSupplier {
     sources.forEach(source -> source.addTo(now));
     long[] recent = now.clone();
     for (int i = 0; i < recent.length; i++) {
-      recent[i] -= looks[next][i];
+      recent[i] -= snapshots[next][i];
     }
-    looks[next] = now;
+    snapshots[next] = now;
     next = (next + 1) % SECONDS;
     return TimeCounts.millis(recent, PERCENT);
   }

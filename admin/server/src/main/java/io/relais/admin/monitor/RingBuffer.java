@@ -29,14 +29,14 @@ final class RingBuffer {
 
   /// Receives the values of a series, oldest first.
   public interface Visitor {
-    void see(long timeMillis, double value);
+    void visit(long timeMillis, double value);
   }
 
   void forEach(int series, long fromMillis, long toMillis, Visitor visitor) {
     for (long i = Math.max(0, next - times.length); i < next; i++) {
       int at = (int) (i % times.length);
       if (times[at] >= fromMillis && times[at] <= toMillis) {
-        visitor.see(times[at], values[series][at]);
+        visitor.visit(times[at], values[series][at]);
       }
     }
   }

@@ -35,25 +35,25 @@ public final class TopicWatch implements MetricsSampler.Watcher {
   private static final class Entry {
     final Stored stored;
     final TopicMeter meter;
-    final ArrayDeque<CounterSample> looks = new ArrayDeque<>(); // newest first; guarded by this
+    final ArrayDeque<CounterSample> samples = new ArrayDeque<>(); // newest first; guarded by this
 
     Entry(Stored stored, TopicMeter meter) {
       this.stored = stored;
       this.meter = meter;
-      looks.add(CounterSample.at(meter));
+      samples.add(CounterSample.at(meter));
     }
 
     synchronized void onSample() {
-      looks.addFirst(CounterSample.at(meter));
-      while (looks.size() > RATE_SECONDS + 1) {
-        looks.removeLast();
+      samples.addFirst(CounterSample.at(meter));
+      while (samples.size() > RATE_SECONDS + 1) {
+        samples.removeLast();
       }
     }
 
-    synchronized TopicMetrics told() {
+    synchronized TopicMetrics toApi() {
       TopicMeter.Counts now = meter.counts();
-      CounterSample newest = looks.getFirst();
-      CounterSample oldest = looks.getLast();
+      CounterSample newest = samples.getFirst();
+      CounterSample oldest = samples.getLast();
       double seconds = (newest.nanos - oldest.nanos) / 1e9;
       TopicMeter.Counts latest = newest.counts;
       TopicMeter.Counts before = oldest.counts;
@@ -81,26 +81,26 @@ public final class TopicWatch implements MetricsSampler.Watcher {
   }
 
   private final Administration broker;
-  private final DocumentCollection<Stored> shelf;
+  private final DocumentCollection<Stored> documents;
   private final ConcurrentSkipListMap<String, Entry> entries = new ConcurrentSkipListMap<>();
 
   public TopicWatch(Administration broker) {
     this.broker = broker;
-    this.shelf = new DocumentCollection<>(broker, "topic-metrics", Stored.class);
+    this.documents = new DocumentCollection<>(broker, "topic-metrics", Stored.class);
     refresh();
     broker.documentChanges().follow("topic-metrics", this::refresh);
   }
 
   /// Starts and stops meters to match the stored filters, which other nodes can change too.
   private synchronized void refresh() {
-    for (String filter : shelf.ids()) {
-      Stored stored = entries.containsKey(filter) ? null : shelf.get(filter);
+    for (String filter : documents.ids()) {
+      Stored stored = entries.containsKey(filter) ? null : documents.get(filter);
       if (stored != null) {
         entries.put(filter, new Entry(stored, broker.measurements().startMeter(filter)));
       }
     }
     for (Entry entry : entries.values()) {
-      if (!shelf.ids().contains(entry.stored.filter)) {
+      if (!documents.ids().contains(entry.stored.filter)) {
         entries.remove(entry.stored.filter);
         broker.measurements().stop(entry.meter);
       }
@@ -118,7 +118,7 @@ public final class TopicWatch implements MetricsSampler.Watcher {
 
   public @Nullable TopicMetrics get(String filter) {
     Entry entry = entries.get(filter);
-    return entry == null ? null : entry.told();
+    return entry == null ? null : entry.toApi();
   }
 
   public synchronized TopicMetrics add(String filter, String by) {
@@ -129,10 +129,10 @@ public final class TopicWatch implements MetricsSampler.Watcher {
       throw ApiException.conflict(FILTERS_MAX + " filters are already counted; remove one first");
     }
     var stored = new Stored(filter, broker.store().calendar().now(), by);
-    shelf.put(filter, stored);
+    documents.put(filter, stored);
     var entry = new Entry(stored, broker.measurements().startMeter(filter));
     entries.put(filter, entry);
-    return entry.told();
+    return entry.toApi();
   }
 
   /// @return the removed filter with its counts, or null if it did not exist
@@ -141,9 +141,9 @@ public final class TopicWatch implements MetricsSampler.Watcher {
     if (entry == null) {
       return null;
     }
-    shelf.drop(filter);
+    documents.drop(filter);
     broker.measurements().stop(entry.meter);
-    return entry.told();
+    return entry.toApi();
   }
 
   public void measure(Meters meters) {

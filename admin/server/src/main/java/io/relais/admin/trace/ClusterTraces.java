@@ -36,7 +36,7 @@ public final class ClusterTraces {
   private record Piece(String name, long from) {}
 
   private final Traces traces;
-  private final NodeRpc questions;
+  private final NodeRpc rpc;
   private final NodeRpc.Question<Trace, Boolean> start;
   private final NodeRpc.Question<String, Boolean> stop;
   private final NodeRpc.Question<Boolean, Parts> parts;
@@ -44,7 +44,7 @@ public final class ClusterTraces {
 
   public ClusterTraces(Traces traces, NodeRpc rpc) {
     this.traces = traces;
-    this.questions = rpc;
+    this.rpc = rpc;
     start =
         rpc.define(
             "start-trace",
@@ -63,8 +63,9 @@ public final class ClusterTraces {
               traces.stop(name);
               return true;
             });
-    parts = rpc.define("traces", Boolean.class, Parts.class, unused -> new Parts(traces.own()));
-    read = rpc.define("read-trace", Piece.class, byte[].class, this::readHere);
+    parts =
+        rpc.define("traces", Boolean.class, Parts.class, unused -> new Parts(traces.localParts()));
+    read = rpc.define("read-trace", Piece.class, byte[].class, this::readLocally);
   }
 
   public Trace start(Trace trace) throws IOException {
@@ -87,12 +88,12 @@ public final class ClusterTraces {
     NodeAnswers<Parts> current =
         parts
             .askOthers(true, NodeRpc.SHORT_TIMEOUT)
-            .with(questions.self(), new Parts(traces.own()));
+            .with(rpc.self(), new Parts(traces.localParts()));
     List<Trace> all = new ArrayList<>();
     current.answers().forEach(nodeParts -> all.addAll(nodeParts.all));
     for (Trace part : traces.stored()) {
       if (!current.byNode().containsKey(nodeOf(part))) {
-        all.add(ofSilentNode(part));
+        all.add(ofUnreachableNode(part));
       }
     }
     Map<String, Trace> merged = new TreeMap<>();
@@ -114,14 +115,14 @@ public final class ClusterTraces {
   }
 
   private String nodeOf(Trace part) {
-    return questions.nameInCluster() == null
-        ? questions.self()
+    return rpc.nameInCluster() == null
+        ? rpc.self()
         : Objects.requireNonNullElse(part.node(), "unknown");
   }
 
   /// Marks the part of an unreachable node as finished once its duration has passed, because a dead
   /// node cannot report that.
-  private static Trace ofSilentNode(Trace part) {
+  private static Trace ofUnreachableNode(Trace part) {
     Instant end = part.startedAt().plusSeconds(part.seconds());
     return part.endedAt() == null && end.isBefore(Instant.now())
         ? part.with(Traces.FINISHED, end, "node", 0, 0, 0)
@@ -180,7 +181,7 @@ public final class ClusterTraces {
     }
   }
 
-  private byte[] readHere(Piece piece) throws IOException {
+  private byte[] readLocally(Piece piece) throws IOException {
     return traces.read(piece.name, piece.from, PIECE_BYTES);
   }
 
@@ -242,7 +243,7 @@ public final class ClusterTraces {
 
     private void fetch() throws IOException {
       var request = new Piece(name, fetched);
-      piece = node.equals(questions.self()) ? readHere(request) : read.ask(node, request);
+      piece = node.equals(rpc.self()) ? readLocally(request) : read.ask(node, request);
       at = 0;
       fetched += piece.length;
       isLastPiece = piece.length < PIECE_BYTES;

@@ -80,7 +80,7 @@ public final class RemoteWatches implements MetricsSampler.Watcher {
         break;
       }
       bytes += WaitingEntries.size(entry);
-      entries.add(WaitingEntries.told(entry, watched.watch.payloadBytesMax(), node));
+      entries.add(WaitingEntries.toApi(entry, watched.watch.payloadBytesMax(), node));
     }
     long before = watched.dropped;
     watched.dropped = watched.waiting.dropped();

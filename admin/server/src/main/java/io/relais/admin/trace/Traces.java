@@ -54,7 +54,7 @@ public final class Traces implements AutoCloseable {
   static final int RUNNING_MAX = 5;
   static final long BYTES_MAX = 256L << 20;
   static final long HEAP_BYTES_MAX = 1 << 20;
-  static final Duration KEPT = Duration.ofDays(7);
+  static final Duration RETENTION = Duration.ofDays(7);
   public static final String RUNNING = "running";
 
   private static final Logger LOG = LoggerFactory.getLogger(Traces.class);
@@ -67,7 +67,7 @@ public final class Traces implements AutoCloseable {
   ///
   /// Owner: the recording's thread. Other threads may read the volatile fields.
   private final class Recording implements Runnable {
-    final Trace begun;
+    final Trace trace;
     final Watch watch;
     final WaitingEntries waiting = new WaitingEntries();
     final OutputStream out;
@@ -75,10 +75,10 @@ public final class Traces implements AutoCloseable {
     final Thread thread;
     volatile long entries;
     volatile long bytes;
-    volatile @Nullable String stopped;
+    volatile @Nullable String stopReason;
 
     Recording(Trace trace, OutputStream out) {
-      this.begun = trace;
+      this.trace = trace;
       this.out = out;
       this.endsNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(trace.seconds());
       String range = trace.address();
@@ -99,7 +99,7 @@ public final class Traces implements AutoCloseable {
       try (out) {
         endedBy = write();
       } catch (IOException | InterruptedException e) {
-        LOG.warn("Cannot write the trace '{}': {}", begun.name(), e.toString());
+        LOG.warn("Cannot write the trace '{}': {}", trace.name(), e.toString());
       } finally {
         finish(this, endedBy);
       }
@@ -107,7 +107,7 @@ public final class Traces implements AutoCloseable {
 
     private String write() throws IOException, InterruptedException {
       for (long left; (left = endsNanos - System.nanoTime()) > 0; ) {
-        String reason = stopped;
+        String reason = stopReason;
         if (reason != null) {
           return reason;
         }
@@ -120,11 +120,11 @@ public final class Traces implements AutoCloseable {
         }
         byte[] line =
             (Json.MAPPER.writeValueAsString(
-                        WaitingEntries.told(
-                            entry, begun.payloadBytes(), broker.store().isShared() ? node() : null))
+                        WaitingEntries.toApi(
+                            entry, trace.payloadBytes(), broker.store().isShared() ? node() : null))
                     + "\n")
                 .getBytes(UTF_8);
-        if (bytes + line.length > begun.maxBytes()) {
+        if (bytes + line.length > trace.maxBytes()) {
           return "size";
         }
         out.write(line);
@@ -143,7 +143,7 @@ public final class Traces implements AutoCloseable {
     }
 
     void stop(String reason) {
-      stopped = reason;
+      stopReason = reason;
       try {
         thread.join(Duration.ofSeconds(5));
       } catch (InterruptedException e) {
@@ -152,12 +152,12 @@ public final class Traces implements AutoCloseable {
     }
 
     Trace now(String state, @Nullable Instant endedAt, @Nullable String endedBy) {
-      return begun.with(state, endedAt, endedBy, entries, bytes, waiting.dropped());
+      return trace.with(state, endedAt, endedBy, entries, bytes, waiting.dropped());
     }
   }
 
   private final Administration broker;
-  private final DocumentCollection<Trace> shelf;
+  private final DocumentCollection<Trace> documents;
   private final @Nullable Path folder;
   private final Map<String, Recording> running = new ConcurrentHashMap<>();
   private final Map<String, ByteArrayOutputStream> onHeap = new ConcurrentHashMap<>();
@@ -165,53 +165,55 @@ public final class Traces implements AutoCloseable {
   /// @param data the data directory, or null if nothing is stored on disk
   public Traces(Administration broker, @Nullable Path data) {
     this.broker = broker;
-    this.shelf = new DocumentCollection<>(broker, "traces", Trace.class);
+    this.documents = new DocumentCollection<>(broker, "traces", Trace.class);
     this.folder = data == null ? null : data.resolve("traces");
     restore();
-    broker.documentChanges().follow("traces", this::removeForgotten);
+    broker.documentChanges().follow("traces", this::removeOrphanedRecordings);
   }
 
   public String node() {
     return broker.store().node();
   }
 
-  private boolean isOwn(Trace trace) {
+  private boolean isLocal(Trace trace) {
     return !broker.store().isShared() || node().equals(trace.node());
   }
 
   /// Returns the document ID of this node's part of a trace. A trace that was recorded before the
   /// node became part of a cluster keeps its plain name as the ID.
   private String id(String name) {
-    Trace plain = shelf.get(name);
-    return !broker.store().isShared() || plain != null && isOwn(plain) ? name : name + "@" + node();
+    Trace plain = documents.get(name);
+    return !broker.store().isShared() || plain != null && isLocal(plain)
+        ? name
+        : name + "@" + node();
   }
 
   /// Ends traces that were running when the node stopped. Deletes files without a document, and
   /// documents without a file.
   private void restore() {
-    for (String id : List.copyOf(shelf.ids())) {
-      Trace trace = shelf.get(id);
-      if (trace == null || !isOwn(trace)) {
+    for (String id : List.copyOf(documents.ids())) {
+      Trace trace = documents.get(id);
+      if (trace == null || !isLocal(trace)) {
         continue;
       }
       Path file = file(trace.name());
       if (file == null || !Files.exists(file)) {
-        shelf.drop(id);
+        documents.drop(id);
       } else if (trace.state().equals(RUNNING)) {
-        shelf.put(id, ended(trace, file));
+        documents.put(id, ended(trace, file));
       }
     }
-    removeForgotten();
+    removeOrphanedRecordings();
   }
 
   /// Stops and deletes recordings whose traces were removed, possibly through another node.
-  private synchronized void removeForgotten() {
+  private synchronized void removeOrphanedRecordings() {
     for (String name : running.keySet()) {
-      if (!shelf.ids().contains(id(name))) {
+      if (!documents.ids().contains(id(name))) {
         end(name, "removed");
       }
     }
-    onHeap.keySet().removeIf(name -> !shelf.ids().contains(id(name)));
+    onHeap.keySet().removeIf(name -> !documents.ids().contains(id(name)));
     Path directory = folder;
     if (directory == null || !Files.isDirectory(directory)) {
       return;
@@ -219,7 +221,7 @@ public final class Traces implements AutoCloseable {
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
         String name = String.valueOf(file.getFileName()).replace(SUFFIX, "");
-        if (!shelf.ids().contains(id(name))) {
+        if (!documents.ids().contains(id(name))) {
           Files.delete(file);
         }
       }
@@ -254,13 +256,13 @@ public final class Traces implements AutoCloseable {
 
   synchronized void start(Trace trace) throws IOException {
     String name = trace.name();
-    removeForgotten();
+    removeOrphanedRecordings();
     List<Trace> others =
         stored().stream()
             .filter(
                 part ->
                     !part.name().equals(name)
-                        || isOwn(part)
+                        || isLocal(part)
                         || !part.startedAt().equals(trace.startedAt()))
             .toList();
     if (others.stream().anyMatch(part -> part.name().equals(name))) {
@@ -274,7 +276,7 @@ public final class Traces implements AutoCloseable {
     }
     var recording = new Recording(trace, open(name));
     try {
-      if (!shelf.create(id(name), trace)) {
+      if (!documents.create(id(name), trace)) {
         throw ApiException.conflict("The trace '" + name + "' already exists");
       }
     } catch (RuntimeException e) {
@@ -320,10 +322,10 @@ public final class Traces implements AutoCloseable {
 
   private void finish(Recording recording, String endedBy) {
     var unused = broker.history().unwatch(recording.watch);
-    String name = recording.begun.name();
-    if (!endedBy.equals("removed") && shelf.ids().contains(id(name))) {
+    String name = recording.trace.name();
+    if (!endedBy.equals("removed") && documents.ids().contains(id(name))) {
       try {
-        shelf.put(
+        documents.put(
             id(name),
             recording.now(FINISHED, Instant.now().truncatedTo(ChronoUnit.MILLIS), endedBy));
       } catch (ApiException e) {
@@ -335,13 +337,13 @@ public final class Traces implements AutoCloseable {
 
   /// Returns the trace parts of all nodes, as their stored documents describe them.
   List<Trace> stored() {
-    return shelf.ids().stream().map(shelf::get).filter(Objects::nonNull).toList();
+    return documents.ids().stream().map(documents::get).filter(Objects::nonNull).toList();
   }
 
   /// Returns this node's trace parts, with up-to-date counts.
-  List<Trace> own() {
+  List<Trace> localParts() {
     return stored().stream()
-        .filter(this::isOwn)
+        .filter(this::isLocal)
         .map(part -> get(part.name()))
         .filter(Objects::nonNull)
         .toList();
@@ -349,7 +351,7 @@ public final class Traces implements AutoCloseable {
 
   private @Nullable Trace get(String name) {
     Recording recording = running.get(name);
-    return recording == null ? shelf.get(id(name)) : recording.now(RUNNING, null, null);
+    return recording == null ? documents.get(id(name)) : recording.now(RUNNING, null, null);
   }
 
   /// Returns a range of bytes from the JSON lines that this node has recorded, or an empty array at
@@ -386,9 +388,11 @@ public final class Traces implements AutoCloseable {
   /// notice that the documents are gone.
   public synchronized void remove(String name) {
     end(name, "removed");
-    shelf.dropAll(
-        shelf.ids().stream().filter(id -> id.equals(name) || id.startsWith(name + "@")).toList());
-    removeForgotten();
+    documents.dropAll(
+        documents.ids().stream()
+            .filter(id -> id.equals(name) || id.startsWith(name + "@"))
+            .toList());
+    removeOrphanedRecordings();
   }
 
   /// Deletes old traces.
@@ -397,7 +401,7 @@ public final class Traces implements AutoCloseable {
     for (Trace part : stored()) {
       Instant ended =
           Objects.requireNonNullElse(part.endedAt(), part.startedAt().plusSeconds(part.seconds()));
-      old.merge(part.name(), ended.plus(KEPT).isBefore(now), Boolean::logicalAnd);
+      old.merge(part.name(), ended.plus(RETENTION).isBefore(now), Boolean::logicalAnd);
     }
     old.forEach(
         (name, isOld) -> {

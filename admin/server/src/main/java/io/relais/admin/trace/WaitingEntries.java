@@ -64,13 +64,13 @@ public final class WaitingEntries implements Consumer<TimelineEntry> {
   ///
   /// @param payloadBytesMax how many bytes of the payload to include, or 0 for none
   /// @param node the name of the node, or null if there is no cluster
-  public static io.relais.api.TimelineEntry told(
+  public static io.relais.api.TimelineEntry toApi(
       TimelineEntry entry, int payloadBytesMax, @Nullable String node) {
     byte[] given = payloadBytesMax == 0 ? null : entry.payload();
     Payloads.EncodedPayload payload =
         given == null
             ? null
-            : Payloads.tell(
+            : Payloads.encode(
                 given.length <= payloadBytesMax ? given : Arrays.copyOf(given, payloadBytesMax));
     String text = payload == null ? null : payload.payload();
     Encoding encoding = payload == null ? null : payload.encoding();

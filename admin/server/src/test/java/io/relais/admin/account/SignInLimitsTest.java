@@ -33,7 +33,7 @@ class SignInLimitsTest {
   }
 
   @Test
-  void guesses_at_the_same_time_are_counted_like_others() throws InterruptedException {
+  void concurrent_guesses_count_towards_the_limit() throws InterruptedException {
     List<Future<?>> all = new ArrayList<>();
     int refused = 0;
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -60,7 +60,7 @@ class SignInLimitsTest {
   }
 
   @Test
-  void checks_under_way_hold_up_only_their_own_account_and_address() throws Exception {
+  void checks_in_progress_block_only_the_same_account_at_the_same_address() throws Exception {
     var release = new CountDownLatch(1);
     var inProgress = new CountDownLatch(105);
     List<Future<?>> all = new ArrayList<>();
@@ -105,7 +105,7 @@ class SignInLimitsTest {
   }
 
   @Test
-  void waits_double_and_the_right_password_ends_them() {
+  void the_lockout_doubles_and_the_correct_password_resets_it() {
     for (int i = 0; i < 5; i++) {
       guess("admin", "192.0.2.1");
     }

@@ -40,7 +40,7 @@ class DeclaredChangeHeaderTest {
   }
 
   @Test
-  void a_long_list_is_cut_and_says_so() {
+  void a_long_list_is_truncated_with_an_ellipsis() {
     List<String> many = IntStream.range(0, 1_000).mapToObj(i -> "pump-" + i).toList();
 
     assertThat(headerValue("users", many, _ -> true)).endsWith(", ...").hasSizeBetween(980, 1_010);

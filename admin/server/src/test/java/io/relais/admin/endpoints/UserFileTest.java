@@ -35,7 +35,7 @@ class UserFileTest {
   }
 
   @Test
-  void a_separator_within_a_password_refuses_its_line_and_shortens_no_password() {
+  void a_separator_in_a_password_rejects_the_line_instead_of_truncating_the_password() {
     assertThat(UserFile.read("username;password;\nann;a;b\n".getBytes(UTF_8), Format.CSV))
         .extracting(UserFile.Line::problem)
         .containsExactly("has 3 values, but the header has 2");

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class OtlpProtobufTest {
   /// The expected bytes were produced from this request by opentelemetry-proto for Python.
   @Test
-  void it_writes_what_the_reference_writes() {
+  void the_encoding_matches_the_reference_implementation() {
     String request =
         """
         {"resourceMetrics": [{"resource": {"attributes": [{"key": "k", "value": {"stringValue": "é"}}]}, "scopeMetrics": [{

@@ -26,7 +26,7 @@ class QueueAgesTest {
   }
 
   @Test
-  void it_is_the_age_of_the_first_message_that_is_left() {
+  void the_age_is_that_of_the_oldest_remaining_message() {
     assertThat(
             List.of(
                 age(0, 5, 10),
@@ -39,7 +39,7 @@ class QueueAgesTest {
   }
 
   @Test
-  void a_long_backlog_is_rounded_up_a_little() {
+  void the_age_of_a_long_backlog_is_slightly_overestimated() {
     IntStream.range(0, 10_000).forEach(second -> age(0, second + 1, second));
     assertThat(age(0, 10_000, 10_000)).isEqualTo(10_000);
     assertThat(age(5_000, 10_000, 10_000)).isBetween(5_000L, 5_200L);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ReportedMetersTest {
   @Test
-  void metrics_come_change_and_go_with_the_reports() {
+  void metrics_are_added_updated_and_removed_to_match_the_reports() {
     var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     Map<String, Integer> written = new HashMap<>(Map.of("a", 1, "b", 2));
     var reported =

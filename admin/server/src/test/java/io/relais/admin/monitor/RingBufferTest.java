@@ -26,7 +26,7 @@ class RingBufferTest {
   }
 
   @Test
-  void a_ring_that_is_not_full_gives_what_it_has() {
+  void a_partly_filled_ring_returns_only_the_added_points() {
     var ring = new RingBuffer(1, 3, 5);
 
     ring.add(7, new double[] {1});

@@ -29,10 +29,10 @@ final class Argon2Check {
 
   private final int kibibytesMax =
       (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 1024 * 3 / 8);
-  private final Semaphore room =
+  private final Semaphore memoryPermits =
       new Semaphore(HAS_BOUNCY_CASTLE ? kibibytesMax : kibibytesMax / 2, true);
   // parameter sets whose memory password4j keeps; guarded by this
-  private final Set<Parameters> kept = new HashSet<>();
+  private final Set<Parameters> retained = new HashSet<>();
 
   /// @throws RuntimeException if the hash is malformed, or needs more memory than the limit allows
   boolean matches(String given, String hash) {
@@ -52,14 +52,14 @@ final class Argon2Check {
                   parameters.kibibytes / 1024,
                   HAS_BOUNCY_CASTLE ? "" : ", or add org.bouncycastle:bcprov-jdk18on"));
     }
-    room.acquireUninterruptibly(parameters.kibibytes);
+    memoryPermits.acquireUninterruptibly(parameters.kibibytes);
     try {
       return HAS_BOUNCY_CASTLE
           ? MessageDigest.isEqual(
               expected, BouncyCastle.hash(parameters, given, Base64.getDecoder().decode(parts[6])))
           : Password.check(given, hash).with(Argon2Function.getInstanceFromHash(hash));
     } finally {
-      room.release(parameters.kibibytes);
+      memoryPermits.release(parameters.kibibytes);
     }
   }
 
@@ -67,11 +67,11 @@ final class Argon2Check {
     if (HAS_BOUNCY_CASTLE) {
       return parameters.kibibytes <= kibibytesMax;
     }
-    if (kept.stream().mapToLong(Parameters::kibibytes).sum() + parameters.kibibytes
+    if (retained.stream().mapToLong(Parameters::kibibytes).sum() + parameters.kibibytes
         <= kibibytesMax / 2) {
-      kept.add(parameters);
+      retained.add(parameters);
     }
-    return kept.contains(parameters);
+    return retained.contains(parameters);
   }
 
   /// A separate class, so that it is loaded only if the library is present.

@@ -24,7 +24,7 @@ public final class Authentication {
 
   /// The memory charged for each login in addition to its credentials, because the connection stays
   /// open.
-  private static final int BYTES_OF_ONE = 4_096;
+  private static final int LOGIN_OVERHEAD_BYTES = 4_096;
 
   /// The factor for the size of credentials, which are in memory several times: as bytes, as
   /// strings, and in the objects of a source.
@@ -157,7 +157,7 @@ public final class Authentication {
       reply.accept(Answer.NO_ROOM);
       return;
     }
-    ask(
+    querySources(
         chain,
         0,
         client,
@@ -185,10 +185,10 @@ public final class Authentication {
   }
 
   private static long bytes(int credentialLength) {
-    return BYTES_OF_ONE + (long) COPIES * credentialLength;
+    return LOGIN_OVERHEAD_BYTES + (long) COPIES * credentialLength;
   }
 
-  private static void ask(
+  private static void querySources(
       List<Link> sources,
       int index,
       Client client,
@@ -219,7 +219,7 @@ public final class Authentication {
                 answer -> {
                   link.count(answer);
                   if (answer instanceof Answer.Abstain) {
-                    ask(sources, index + 1, client, username, password, laterSourcesReply);
+                    querySources(sources, index + 1, client, username, password, laterSourcesReply);
                   } else {
                     reply.accept(answer);
                   }

@@ -57,7 +57,7 @@ public record Ban(Kind kind, String value, long untilMillis) {
     };
   }
 
-  boolean holdsAt(long nowMillis) {
+  boolean isActiveAt(long nowMillis) {
     return nowMillis < untilMillis;
   }
 }

@@ -67,7 +67,7 @@ public final class BanList {
     Ban ban = ofClientId(client.clientId(), nowMillis);
     String username = client.username();
     if (ban == null && username != null) {
-      ban = holding(users.get(username), nowMillis);
+      ban = ifActive(users.get(username), nowMillis);
       if (ban == null) {
         ban = matching(userPatterns, username, nowMillis);
       }
@@ -77,7 +77,7 @@ public final class BanList {
 
   /// The ban that applies to a client ID, or null.
   public @Nullable Ban ofClientId(String clientId, long nowMillis) {
-    Ban ban = holding(clients.get(clientId), nowMillis);
+    Ban ban = ifActive(clients.get(clientId), nowMillis);
     return ban == null ? matching(clientPatterns, clientId, nowMillis) : ban;
   }
 
@@ -89,22 +89,22 @@ public final class BanList {
       return null;
     }
     InetAddress plain = AddressRange.plain(internet.getAddress());
-    Ban ban = holding(addresses.get(plain), nowMillis);
+    Ban ban = ifActive(addresses.get(plain), nowMillis);
     for (int i = 0; ban == null && i < ranges.size(); i++) {
       Range entry = ranges.get(i);
-      ban = entry.range.contains(plain) ? holding(entry.ban, nowMillis) : null;
+      ban = entry.range.contains(plain) ? ifActive(entry.ban, nowMillis) : null;
     }
     return ban;
   }
 
-  private static @Nullable Ban holding(@Nullable Ban ban, long nowMillis) {
-    return ban != null && ban.holdsAt(nowMillis) ? ban : null;
+  private static @Nullable Ban ifActive(@Nullable Ban ban, long nowMillis) {
+    return ban != null && ban.isActiveAt(nowMillis) ? ban : null;
   }
 
   private static @Nullable Ban matching(List<Ban> patterns, String text, long nowMillis) {
     for (int i = 0; i < patterns.size(); i++) {
       Ban ban = patterns.get(i);
-      if (ban.holdsAt(nowMillis) && matches(ban.value(), text)) {
+      if (ban.isActiveAt(nowMillis) && matches(ban.value(), text)) {
         return ban;
       }
     }
@@ -114,7 +114,7 @@ public final class BanList {
   /// Whether a pattern matches the whole text. After a mismatch, matching backtracks only to the
   /// last `*`, so the time is at most proportional to the product of both lengths.
   static boolean matches(String pattern, String text) {
-    if (!endsAlike(pattern, text)) {
+    if (!suffixMayMatch(pattern, text)) {
       return false; // rejects most IDs without scanning the whole of a long ID
     }
     int p = 0;
@@ -146,7 +146,7 @@ public final class BanList {
     return p == pattern.length();
   }
 
-  private static boolean endsAlike(String pattern, String text) {
+  private static boolean suffixMayMatch(String pattern, String text) {
     int t = text.length();
     for (int p = pattern.length() - 1; p >= 0 && t > 0; p--) {
       char expected = pattern.charAt(p);

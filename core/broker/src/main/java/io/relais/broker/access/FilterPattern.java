@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: immutable.
 public final class FilterPattern {
-  private static final String ONE = "+";
-  private static final String REST = "#";
+  private static final String SINGLE_LEVEL = "+";
+  private static final String MULTI_LEVEL = "#";
   private static final String USER = "%u";
   private static final String CLIENT = "%c";
 
@@ -34,7 +34,7 @@ public final class FilterPattern {
     String[] levels = filter.split("/", -1);
     boolean[] wild = new boolean[levels.length];
     for (int i = 0; i < levels.length; i++) {
-      wild[i] = levels[i].equals(ONE) || levels[i].equals(REST);
+      wild[i] = levels[i].equals(SINGLE_LEVEL) || levels[i].equals(MULTI_LEVEL);
     }
     return new FilterPattern(levels, wild);
   }
@@ -84,8 +84,8 @@ public final class FilterPattern {
     return text.toString();
   }
 
-  private boolean isRest(int level) {
-    return wild[level] && levels[level].equals(REST);
+  private boolean isMultiLevel(int level) {
+    return wild[level] && levels[level].equals(MULTI_LEVEL);
   }
 
   boolean matches(String topic) {
@@ -103,7 +103,7 @@ public final class FilterPattern {
     }
     int from = 0;
     for (int i = 0; ; i++) {
-      if (i < levels.length && isRest(i)) {
+      if (i < levels.length && isMultiLevel(i)) {
         return true;
       }
       if (from < 0 || i == levels.length) {
@@ -115,7 +115,8 @@ public final class FilterPattern {
           isFilter && end - from == 1 && (other.charAt(from) == '+' || other.charAt(from) == '#');
       if (wild[i]) {
         if (otherIsWild && other.charAt(from) == '#') {
-          return i == 0 && levels.length == 2 && isRest(1); // `+/#` matches the same topics as `#`
+          // `+/#` matches the same topics as `#`
+          return i == 0 && levels.length == 2 && isMultiLevel(1);
         }
       } else if (otherIsWild || !isText(levels[i], other, from, end)) {
         return false;
@@ -127,13 +128,13 @@ public final class FilterPattern {
   /// Whether some topic matches both this pattern and the given filter.
   public boolean overlaps(String filter) {
     boolean system = filter.startsWith("$");
-    boolean otherBeginsWild = filter.startsWith(ONE) || filter.startsWith(REST);
+    boolean otherBeginsWild = filter.startsWith(SINGLE_LEVEL) || filter.startsWith(MULTI_LEVEL);
     if (wild[0] && system || otherBeginsWild && !wild[0] && levels[0].startsWith("$")) {
       return false;
     }
     int from = 0;
     for (int i = 0; ; i++) {
-      if (i < levels.length && isRest(i)) {
+      if (i < levels.length && isMultiLevel(i)) {
         return true;
       }
       if (from < 0) {

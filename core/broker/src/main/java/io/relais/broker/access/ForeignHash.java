@@ -41,7 +41,7 @@ record ForeignHash(int iterations, byte[] salt, byte[] hash) {
         + base64.encodeToString(hash);
   }
 
-  static boolean isOne(String text) {
+  static boolean hasForeignPrefix(String text) {
     return text.startsWith(SHA_512) || text.startsWith(PBKDF2);
   }
 

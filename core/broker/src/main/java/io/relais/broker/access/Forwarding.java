@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class Forwarding {
   /// Matches the names of headers that proxies add, such as `X-Forwarded-For`, `X-Real-IP`,
   /// `CF-Connecting-IP` and `X-Envoy-External-Address`.
-  private static final Pattern SIGN =
+  private static final Pattern PROXY_HEADER =
       Pattern.compile(
           "via|.*forwarded.*|.*(real|client|connecting|remote|originating|viewer)-?(ip(v6)?|addr(ess)?)|x-(envoy|nginx)-.*|cdn-loop",
           Pattern.CASE_INSENSITIVE);
@@ -31,12 +31,12 @@ public final class Forwarding {
   ///   1.0
   /// @param host the `Host` header. It also reveals a website that reaches loopback through DNS
   ///   rebinding
-  public static boolean isShown(
+  public static boolean looksProxied(
       boolean isHttp11, Collection<String> headerNames, @Nullable String host) {
     return !isHttp11
         || host == null
         || !isThisMachine(host)
-        || headerNames.stream().anyMatch(SIGN.asMatchPredicate());
+        || headerNames.stream().anyMatch(PROXY_HEADER.asMatchPredicate());
   }
 
   private static boolean isThisMachine(String host) {

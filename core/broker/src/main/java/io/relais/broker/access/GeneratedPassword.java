@@ -23,7 +23,7 @@ public record GeneratedPassword(String password, String hash) {
     return new GeneratedPassword(text, ForeignHash.of(text, 0).text());
   }
 
-  static boolean looksLikeOne(String password) {
+  static boolean looksGenerated(String password) {
     return FORM.matcher(password).matches();
   }
 

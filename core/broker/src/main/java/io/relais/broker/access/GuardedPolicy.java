@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 record GuardedPolicy(Policy policy) implements Policy {
   private static final Logger LOG = LoggerFactory.getLogger(GuardedPolicy.class);
 
-  private static Verdict ask(Supplier<Verdict> query) {
+  private static Verdict guard(Supplier<Verdict> query) {
     try {
       return requireNonNull(query.get(), "it returned null");
     } catch (RuntimeException e) {
@@ -23,18 +23,18 @@ record GuardedPolicy(Policy policy) implements Policy {
 
   @Override
   public Verdict mayConnect(Client client, Consumer<Verdict> later) {
-    return ask(() -> policy.mayConnect(client, later));
+    return guard(() -> policy.mayConnect(client, later));
   }
 
   @Override
   public Verdict mayPublish(
       Client client, String topic, int qos, boolean retain, Consumer<Verdict> later) {
-    return ask(() -> policy.mayPublish(client, topic, qos, retain, later));
+    return guard(() -> policy.mayPublish(client, topic, qos, retain, later));
   }
 
   @Override
   public Verdict maySubscribe(Client client, String filter, int qos, Consumer<Verdict> later) {
-    return ask(() -> policy.maySubscribe(client, filter, qos, later));
+    return guard(() -> policy.maySubscribe(client, filter, qos, later));
   }
 
   @Override

@@ -14,7 +14,7 @@ public enum HashAlgorithm {
     };
   }
 
-  boolean hasMade(String hash) {
+  boolean isAlgorithmOf(String hash) {
     return hash.startsWith(this == ARGON2ID ? Passwords.ARGON2ID : ForeignHash.PBKDF2);
   }
 }

@@ -94,7 +94,7 @@ public final class HeldMemory {
     long oldBytes = before == null ? 0 : before.bytes;
     long newBytes = Math.min(bytes, max / 2);
     if (newBytes > oldBytes && !makeRoom(newBytes - oldBytes, holder)) {
-      crowdOut(holder);
+      evict(holder);
       return false;
     }
     if (newBytes < oldBytes) {
@@ -113,11 +113,11 @@ public final class HeldMemory {
   }
 
   /// Restarts the timeout of a holder that has finished one item and is starting the next.
-  public void beginAnew(Holder holder) {
-    beginAnew(holder, 0);
+  public void restartTimeout(Holder holder) {
+    restartTimeout(holder, 0);
   }
 
-  private void beginAnew(Holder holder, long received) {
+  private void restartTimeout(Holder holder, long received) {
     Held held = holders.remove(holder);
     if (held != null) {
       holders.put(holder, new Held(held.bytes, nanoTime.getAsLong(), received));
@@ -135,7 +135,7 @@ public final class HeldMemory {
             progressing.add(holder);
           }
         });
-    progressing.forEach(holder -> beginAnew(holder, holder.received()));
+    progressing.forEach(holder -> restartTimeout(holder, holder.received()));
   }
 
   public void release(Holder holder) {
@@ -147,7 +147,7 @@ public final class HeldMemory {
 
   private boolean makeRoom(long bytes, Holder requester) {
     while (!budget.bytes.take(bytes)) {
-      if (!crowdOutOldest(requester)) {
+      if (!evictOldest(requester)) {
         return budget.bytes.take(bytes, Math.min(budget.overdue.get() - overdueBytes, max / 2));
       }
     }
@@ -159,7 +159,7 @@ public final class HeldMemory {
   public void makeRoomForOtherLoops() {
     boolean hasMore = true;
     while (hasMore && bytes() > max) {
-      hasMore = crowdOutOldest(null);
+      hasMore = evictOldest(null);
     }
     long overdue =
         bytes() < max / 2
@@ -172,12 +172,12 @@ public final class HeldMemory {
   }
 
   /// @return false if there is no holder that may be evicted
-  private boolean crowdOutOldest(@Nullable Holder spared) {
+  private boolean evictOldest(@Nullable Holder spared) {
     Map.Entry<Holder, Held> first = holders.firstEntry();
     if (first == null || first.getKey() == spared || !isOverdue(first.getValue())) {
       return false;
     }
-    crowdOut(first.getKey());
+    evict(first.getKey());
     return true;
   }
 
@@ -185,7 +185,7 @@ public final class HeldMemory {
     return nanoTime.getAsLong() - held.sinceNanos >= TIMEOUT_NANOS;
   }
 
-  private void crowdOut(Holder holder) {
+  private void evict(Holder holder) {
     release(holder); // release first, because the callback may need memory itself
     holder.onCrowdedOut();
   }

@@ -46,7 +46,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
   public static final int ASKED_MAX = 1_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpSource.class);
-  private static final int ANSWER_BYTES_MAX = 64 * 1024;
+  private static final int RESPONSE_BYTES_MAX = 64 * 1024;
   private static final int THREADS = 2;
 
   private static final JsonMapper JSON =
@@ -57,7 +57,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
   private final Duration timeout;
   private final ExecutorService threads;
   private final HttpClient http;
-  private final FairBudget questions = new FairBudget(ASKED_MAX);
+  private final FairBudget inFlight = new FairBudget(ASKED_MAX);
   private final Interval warnings = new Interval(Clock.SYSTEM, Duration.ofSeconds(10));
 
   /// @param timeout the time limit for the complete response
@@ -87,7 +87,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
     }
     byte[] requestBody;
     try {
-      requestBody = question(client, username, password);
+      requestBody = requestBody(client, username, password);
     } catch (CharacterCodingException unused) {
       reply.accept(
           new Answer.Refuse(
@@ -95,12 +95,12 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
       return;
     }
     String address = client.network();
-    if (!questions.take(address, 1)) {
+    if (!inFlight.take(address, 1)) {
       reply.accept(Answer.NO_ROOM);
       return;
     }
     if (url.getHost() != null) {
-      ask(url, requestBody, username, address, reply);
+      sendRequest(url, requestBody, username, address, reply);
       return;
     }
     // The host name must be resolved first, which must not block a loop.
@@ -108,15 +108,15 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
         .start(
             () -> {
               try {
-                ask(Urls.forHttpClient(url), requestBody, username, address, reply);
+                sendRequest(Urls.forHttpClient(url), requestBody, username, address, reply);
               } catch (UnknownHostException e) {
-                questions.giveBack(address, 1);
+                inFlight.giveBack(address, 1);
                 reply.accept(failed(e));
               }
             });
   }
 
-  private void ask(
+  private void sendRequest(
       URI at, byte[] requestBody, @Nullable String username, String address, Reply reply) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(at)
@@ -127,7 +127,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
     headers.forEach(request::setHeader);
     CompletableFuture<HttpResponse<byte[]>> exchange =
         RepeatableRequest.send(
-            http, request.build(), LimitedBody.of(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
+            http, request.build(), LimitedBody.of(BodyHandlers.ofByteArray(), RESPONSE_BYTES_MAX));
     exchange
         .copy()
         .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
@@ -136,12 +136,13 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
         .whenComplete(
             (answer, error) -> {
               exchange.cancel(true); // aborts the request if it is still running
-              questions.giveBack(address, 1);
+              inFlight.giveBack(address, 1);
               reply.accept(error == null ? answer : failed(error));
             });
   }
 
-  private static byte[] question(Client client, @Nullable String username, byte @Nullable [] given)
+  private static byte[] requestBody(
+      Client client, @Nullable String username, byte @Nullable [] given)
       throws CharacterCodingException {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("clientId", client.ownId());
@@ -164,7 +165,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
     return switch (response.statusCode()) {
       case 200 -> judge(username, response.body());
       case 204 -> new Answer.Accept(username);
-      default -> unclear("it responded with status " + response.statusCode());
+      default -> invalidResponse("it responded with status " + response.statusCode());
     };
   }
 
@@ -176,7 +177,7 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
       response = null;
     }
     if (response == null) {
-      return unclear("its response is not a JSON object");
+      return invalidResponse("its response is not a JSON object");
     }
     return switch (response.get("result") instanceof String text ? text : null) {
       case "allow" -> allowed(username, response);
@@ -184,27 +185,27 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
           new Answer.Refuse(
               ReasonCode.BAD_USER_NAME_OR_PASSWORD, "the HTTP service refused this client");
       case "ignore" -> Answer.ABSTAIN;
-      case null, default -> unclear("its response needs a result: allow, deny or ignore");
+      case null, default -> invalidResponse("its response needs a result: allow, deny or ignore");
     };
   }
 
   private Answer allowed(@Nullable String username, Map<?, ?> response) {
     Object name = response.get("username");
     if (name != null && !(name instanceof String text && !text.isEmpty())) {
-      return unclear("the username in its response is not a string");
+      return invalidResponse("the username in its response is not a string");
     }
     Object acl = response.get("acl");
     Grant grant;
     try {
       grant = acl == null ? Grant.NONE : new Grant(Long.MAX_VALUE, Grant.rules(acl));
     } catch (IllegalArgumentException e) {
-      return unclear("its response contains an invalid acl: " + e.getMessage());
+      return invalidResponse("its response contains an invalid acl: " + e.getMessage());
     }
     try {
       return new Answer.Accept(
           name == null ? username : (String) name, grant.withGroups(response.get("groups")));
     } catch (IllegalArgumentException e) {
-      return unclear("its response contains invalid groups: " + e.getMessage());
+      return invalidResponse("its response contains invalid groups: " + e.getMessage());
     }
   }
 
@@ -212,13 +213,13 @@ public final class HttpSource implements AuthenticationSource, AutoCloseable {
     // The HTTP client's timeout and ours expire at the same time, so either can fire first.
     boolean timedOut =
         failure instanceof TimeoutException || failure.getCause() instanceof HttpTimeoutException;
-    return unclear(
+    return invalidResponse(
         timedOut
             ? "it did not respond within " + timeout.toMillis() + " ms"
             : WebService.problem(failure));
   }
 
-  private Answer unclear(String reason) {
+  private Answer invalidResponse(String reason) {
     if (warnings.tryStart()) {
       LOG.warn(
           "The HTTP login service at {} gave no valid response, so Relais refuses clients: {}",

@@ -56,7 +56,7 @@ final class JwkSet implements TokenKeys {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /// The prefix that precedes the 32 bytes of an Ed25519 key in its X.509 encoding (RFC 8410).
-  private static final byte[] ED25519_BEGIN = HexFormat.of().parseHex("302a300506032b6570032100");
+  private static final byte[] ED25519_PREFIX = HexFormat.of().parseHex("302a300506032b6570032100");
 
   /// Reads the text of the set.
   private interface Reader {
@@ -106,7 +106,7 @@ final class JwkSet implements TokenKeys {
 
   @Override
   public void find(JWSHeader header, Consumer<Found> callback) {
-    List<TokenKey> matching = fitting(header);
+    List<TokenKey> matching = matchingKeys(header);
     if (matching != null && !matching.isEmpty()) {
       callback.accept(new Found.Keys(matching));
       return;
@@ -121,11 +121,11 @@ final class JwkSet implements TokenKeys {
   /// Looks up the keys again, and fetches the set if necessary. Runs on the thread `relais-keys`,
   /// so tokens that waited during a fetch find the new keys.
   private Found fetchAndFind(JWSHeader header) {
-    List<TokenKey> matching = fitting(header);
+    List<TokenKey> matching = matchingKeys(header);
     boolean found = matching != null && !matching.isEmpty();
     if (!found && (!fetched || System.nanoTime() - fetchedNanos >= pauseNanos)) {
       fetch();
-      matching = fitting(header);
+      matching = matchingKeys(header);
     }
     return matching == null
         ? unavailable(
@@ -138,7 +138,7 @@ final class JwkSet implements TokenKeys {
   }
 
   /// @return null if no keys have been fetched yet
-  private @Nullable List<TokenKey> fitting(JWSHeader header) {
+  private @Nullable List<TokenKey> matchingKeys(JWSHeader header) {
     List<TokenKey> now = keys;
     return now == null ? null : now.stream().filter(key -> key.fits(header)).toList();
   }
@@ -240,8 +240,8 @@ final class JwkSet implements TokenKeys {
     if (x.length != 32) {
       throw new InvalidKeySpecException("an Ed25519 key must have 32 bytes, not " + x.length);
     }
-    byte[] encoded = Arrays.copyOf(ED25519_BEGIN, ED25519_BEGIN.length + x.length);
-    System.arraycopy(x, 0, encoded, ED25519_BEGIN.length, x.length);
+    byte[] encoded = Arrays.copyOf(ED25519_PREFIX, ED25519_PREFIX.length + x.length);
+    System.arraycopy(x, 0, encoded, ED25519_PREFIX.length, x.length);
     return KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(encoded));
   }
 

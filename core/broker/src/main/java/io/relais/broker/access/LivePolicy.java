@@ -16,46 +16,47 @@ import org.jspecify.annotations.Nullable;
 public final class LivePolicy implements Policy {
   /// @param rules the general rules, which a login's own rules replace
   /// @param rest all policies in `others`, combined into one
-  private record Now(Policy rules, List<NamedPolicy> others, Policy rest) {
+  private record Snapshot(Policy rules, List<NamedPolicy> others, Policy rest) {
     Policy rulesFor(Client client) {
       return Objects.requireNonNullElse(client.grant().rules(), rules);
     }
   }
 
   private Policy rules = OPEN;
-  private Policy ofHost;
-  private List<NamedPolicy> ofPlugins = List.of();
-  private volatile Now now;
+  private Policy hostPolicy;
+  private List<NamedPolicy> pluginPolicies = List.of();
+  private volatile Snapshot now;
 
   /// @param hostPolicy the policy of the program that embeds the node
   public LivePolicy(Policy hostPolicy) {
-    this.ofHost = hostPolicy;
-    now = combine(rules, hostPolicy, ofPlugins);
+    this.hostPolicy = hostPolicy;
+    now = combine(rules, hostPolicy, pluginPolicies);
   }
 
   /// Replaces the policy of the program that embeds the node.
   public synchronized void set(Policy policy) {
-    ofHost = policy;
-    now = combine(rules, ofHost, ofPlugins);
+    hostPolicy = policy;
+    now = combine(rules, hostPolicy, pluginPolicies);
   }
 
   public synchronized void setRules(Rules next) {
     rules = next;
-    now = combine(rules, ofHost, ofPlugins);
+    now = combine(rules, hostPolicy, pluginPolicies);
   }
 
   public synchronized void setOfPlugins(List<NamedPolicy> policies) {
-    ofPlugins = List.copyOf(policies);
-    now = combine(rules, ofHost, ofPlugins);
+    pluginPolicies = List.copyOf(policies);
+    now = combine(rules, hostPolicy, pluginPolicies);
   }
 
   public synchronized void add(NamedPolicy policy) {
-    setOfPlugins(Stream.concat(ofPlugins.stream(), Stream.of(policy)).toList());
+    setOfPlugins(Stream.concat(pluginPolicies.stream(), Stream.of(policy)).toList());
   }
 
   /// Combines the policies. If there are no access rules, the host's policy also decides who may
   /// read `$SYS`.
-  private static Now combine(Policy rules, Policy hostPolicy, List<NamedPolicy> pluginPolicies) {
+  private static Snapshot combine(
+      Policy rules, Policy hostPolicy, List<NamedPolicy> pluginPolicies) {
     boolean hasRules = rules instanceof Rules ruleSet && !ruleSet.rules().isEmpty();
     Policy general =
         hasRules || hostPolicy == OPEN ? rules : hostPolicy instanceof Rules ? hostPolicy : OPEN;
@@ -63,14 +64,14 @@ public final class LivePolicy implements Policy {
     if (hostPolicy != OPEN && hostPolicy != general) {
       others.addFirst(new NamedPolicy("the application's policy", new GuardedPolicy(hostPolicy)));
     }
-    return new Now(
+    return new Snapshot(
         general,
         List.copyOf(others),
         others.stream().map(NamedPolicy::policy).reduce(OPEN, BothPolicies::of));
   }
 
   private Policy of(Client client) {
-    Now all = now;
+    Snapshot all = now;
     return BothPolicies.of(all.rulesFor(client), all.rest);
   }
 
@@ -93,12 +94,12 @@ public final class LivePolicy implements Policy {
   }
 
   public Parts partsFor(Client client) {
-    Now all = now;
+    Snapshot all = now;
     return new Parts(all.rulesFor(client).forClient(client), all.rest.forClient(client));
   }
 
   private Policy general() {
-    Now all = now;
+    Snapshot all = now;
     return BothPolicies.of(all.rules, all.rest);
   }
 

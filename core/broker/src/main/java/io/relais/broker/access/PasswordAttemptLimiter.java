@@ -32,14 +32,14 @@ public final class PasswordAttemptLimiter {
   static final long WINDOW_MILLIS = 600_000;
   static final int KNOWN_MAX = 50_000;
 
-  private static final class Tried {
+  private static final class Attempts {
     final String address;
     final long sinceMillis;
     long[] wrong = {};
-    final List<Long> underWay = new ArrayList<>(0);
+    final List<Long> inProgress = new ArrayList<>(0);
     final List<Long> postponed = new ArrayList<>(0); // without duplicates
 
-    Tried(String address, long sinceMillis) {
+    Attempts(String address, long sinceMillis) {
       this.address = address;
       this.sinceMillis = sinceMillis;
     }
@@ -50,7 +50,7 @@ public final class PasswordAttemptLimiter {
 
     /// @return false if this entry has no check in progress for the password
     boolean end(long password, boolean right) {
-      boolean wasInProgress = underWay.remove((Long) password); // removes only one occurrence
+      boolean wasInProgress = inProgress.remove((Long) password); // removes only one occurrence
       if (wasInProgress) {
         postponed.remove((Long) password);
       }
@@ -63,7 +63,7 @@ public final class PasswordAttemptLimiter {
 
     /// @return false if this entry has no check in progress for the password
     boolean postpone(long password) {
-      boolean wasInProgress = underWay.remove((Long) password);
+      boolean wasInProgress = inProgress.remove((Long) password);
       if (wasInProgress && !postponed.contains(password)) {
         postponed.add(password);
       }
@@ -71,7 +71,7 @@ public final class PasswordAttemptLimiter {
     }
 
     Stream<Long> undecided() {
-      return Stream.concat(underWay.stream(), postponed.stream());
+      return Stream.concat(inProgress.stream(), postponed.stream());
     }
 
     /// Returns the number of distinct passwords that were wrong or are still being checked.
@@ -81,8 +81,9 @@ public final class PasswordAttemptLimiter {
     }
   }
 
-  private final LinkedHashMap<Long, Tried> known = new LinkedHashMap<>(); // oldest first
-  private final LinkedHashMap<String, Tried> overflow = new LinkedHashMap<>(); // keyed by address
+  private final LinkedHashMap<Long, Attempts> known = new LinkedHashMap<>(); // oldest first
+  // keyed by address
+  private final LinkedHashMap<String, Attempts> overflow = new LinkedHashMap<>();
   private final FairBudget room = new FairBudget(KNOWN_MAX); // the slots in `known`
   private final KeyedHash keyed = new KeyedHash();
 
@@ -99,11 +100,11 @@ public final class PasswordAttemptLimiter {
   /// @param nowMillis the time of a monotonic clock
   public synchronized Verdict begin(
       long pairHash, String address, long password, int limit, long nowMillis) {
-    forget(nowMillis);
-    Tried attempts =
+    evictExpired(nowMillis);
+    Attempts attempts =
         known.containsKey(pairHash) || room.take(address, 1)
-            ? known.computeIfAbsent(pairHash, unused -> new Tried(address, nowMillis))
-            : overflow.computeIfAbsent(address, unused -> new Tried(address, nowMillis));
+            ? known.computeIfAbsent(pairHash, unused -> new Attempts(address, nowMillis))
+            : overflow.computeIfAbsent(address, unused -> new Attempts(address, nowMillis));
     long guess = guess(pairHash, password);
     if (attempts.wasWrong(guess)) {
       return Verdict.WRONG;
@@ -114,7 +115,7 @@ public final class PasswordAttemptLimiter {
         && attempts.count() >= limit) {
       return Verdict.TOO_MANY;
     }
-    attempts.underWay.add(guess);
+    attempts.inProgress.add(guess);
     return Verdict.CHECK;
   }
 
@@ -126,8 +127,8 @@ public final class PasswordAttemptLimiter {
 
   public synchronized void checked(long pairHash, String address, long password, boolean right) {
     long guess = guess(pairHash, password);
-    Tried pairAttempts = known.get(pairHash);
-    Tried shared = overflow.get(address);
+    Attempts pairAttempts = known.get(pairHash);
+    Attempts shared = overflow.get(address);
     if (pairAttempts != null && pairAttempts.end(guess, right)) {
       if (pairAttempts.count() == 0) {
         known.remove(pairHash);
@@ -142,23 +143,23 @@ public final class PasswordAttemptLimiter {
   /// until it is checked after another [#begin].
   synchronized void postpone(long pairHash, String address, long password) {
     long guess = guess(pairHash, password);
-    Tried pairAttempts = known.get(pairHash);
-    Tried shared = overflow.get(address);
+    Attempts pairAttempts = known.get(pairHash);
+    Attempts shared = overflow.get(address);
     if ((pairAttempts == null || !pairAttempts.postpone(guess)) && shared != null) {
       var unused = shared.postpone(guess);
     }
   }
 
-  private void forget(long nowMillis) {
-    while (isOldestOver(known, nowMillis)) {
+  private void evictExpired(long nowMillis) {
+    while (isOldestExpired(known, nowMillis)) {
       room.giveBack(known.pollFirstEntry().getValue().address, 1);
     }
-    while (isOldestOver(overflow, nowMillis) || overflow.size() >= KNOWN_MAX) {
+    while (isOldestExpired(overflow, nowMillis) || overflow.size() >= KNOWN_MAX) {
       overflow.pollFirstEntry();
     }
   }
 
-  private static boolean isOldestOver(SequencedMap<?, Tried> all, long nowMillis) {
+  private static boolean isOldestExpired(SequencedMap<?, Attempts> all, long nowMillis) {
     return !all.isEmpty() && nowMillis - all.firstEntry().getValue().sinceMillis >= WINDOW_MILLIS;
   }
 

@@ -98,12 +98,12 @@ final class PasswordChecks {
   /// One password for one user name from one address.
   private final class Guess {
     private final String address;
-    private final long who;
+    private final long pairHash;
     private final long password;
 
     Guess(String address, String name, long password) {
       this.address = address;
-      this.who = guesses.digest(name, address);
+      this.pairHash = guesses.digest(name, address);
       this.password = password;
     }
 
@@ -114,7 +114,7 @@ final class PasswordChecks {
         return null;
       }
       long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-      return switch (guesses.begin(who, address, password, limit, nowMillis)) {
+      return switch (guesses.begin(pairHash, address, password, limit, nowMillis)) {
         case CHECK -> null;
         case WRONG -> BuiltInUsers.wrong("the same wrong password again");
         case TOO_MANY ->
@@ -126,12 +126,12 @@ final class PasswordChecks {
     }
 
     Answer end(Answer answer) {
-      guesses.checked(who, address, password, answer instanceof Answer.Accept);
+      guesses.checked(pairHash, address, password, answer instanceof Answer.Accept);
       return answer;
     }
 
     void postpone() {
-      guesses.postpone(who, address, password);
+      guesses.postpone(pairHash, address, password);
     }
 
     Answer judge(Supplier<Answer> check) {

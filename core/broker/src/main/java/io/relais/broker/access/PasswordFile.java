@@ -70,7 +70,7 @@ public final class PasswordFile implements AutoCloseable {
         throw new IOException(file + " line " + number + ": the SCRAM verifier " + problem);
       }
       // Mosquitto ignores whitespace around a name.
-      users.put(ForeignHash.isOne(hash) ? name.strip() : name, hash);
+      users.put(ForeignHash.hasForeignPrefix(hash) ? name.strip() : name, hash);
     }
     if (!skipped.isEmpty()) {
       String mistake =

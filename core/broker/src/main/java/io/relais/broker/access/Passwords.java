@@ -38,26 +38,26 @@ public final class Passwords implements AutoCloseable {
   private static final int PASSES_MAX = 16;
   private static final int LANES_MAX = 16;
 
-  private static final Pattern ASKED =
+  private static final Pattern ARGON2_PARAMETERS =
       Pattern.compile("\\$argon2id\\$v=\\d{1,9}\\$m=(\\d{1,9}),t=(\\d{1,9}),p=(\\d{1,9})\\$");
   private static final Pattern SALT_AND_HASH =
       Pattern.compile("[A-Za-z0-9+/]*={0,2}\\$[A-Za-z0-9+/]+={0,2}");
 
   /// A dummy hash for users that do not exist, so that their login takes as long as a real login.
-  private static final String NOBODY =
+  private static final String DUMMY_HASH =
       "$argon2id$v=19$m=19456,t=2,p=1$c29tZS1zYWx0LXZhbHVl$"
           + "dGhpcyBpcyBub3QgYSBoYXNoIG9mIGFueXRoaW5nISE";
 
-  private static final ScramVerifier NO_VERIFIER =
+  private static final ScramVerifier DUMMY_VERIFIER =
       ScramVerifier.ofNobody(new byte[ScramVerifier.SALT_BYTES]);
 
   private static final long QUICK_NANOS = 500_000;
 
   /// Matches a hash with Relais's own parameters.
-  private static final Pattern OWN =
+  private static final Pattern RELAIS_HASH =
       Pattern.compile("\\$argon2id\\$v=19\\$m=19456,t=2,p=1\\$[^$=]+\\$[^$=]{43}");
 
-  private final Argon2Check others = new Argon2Check();
+  private final Argon2Check foreignArgon2 = new Argon2Check();
   private final Workers workers;
   private final Workers quickWorkers;
   private final int threads;
@@ -92,7 +92,7 @@ public final class Passwords implements AutoCloseable {
 
   /// Whether a string looks like a supported hash.
   public static boolean looksLikeHash(String text) {
-    return text.startsWith(ARGON2ID) || ForeignHash.isOne(text) || isScram(text);
+    return text.startsWith(ARGON2ID) || ForeignHash.hasForeignPrefix(text) || isScram(text);
   }
 
   /// Why a hash cannot be checked, or null.
@@ -105,7 +105,7 @@ public final class Passwords implements AutoCloseable {
                   ScramVerifier.PREFIX, ScramVerifier.ITERATIONS, ForeignHash.ITERATIONS_MAX);
     }
     try {
-      if (ForeignHash.isOne(hash)) {
+      if (ForeignHash.hasForeignPrefix(hash)) {
         ForeignHash.parse(hash);
         return null;
       }
@@ -115,7 +115,7 @@ public final class Passwords implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       return e.getMessage();
     }
-    Matcher parameters = ASKED.matcher(hash);
+    Matcher parameters = ARGON2_PARAMETERS.matcher(hash);
     if (!parameters.lookingAt()) {
       return "is not an Argon2id hash";
     }
@@ -139,7 +139,7 @@ public final class Passwords implements AutoCloseable {
   }
 
   private static @Nullable ForeignHash quick(@Nullable String hash) {
-    if (hash == null || !ForeignHash.isOne(hash)) {
+    if (hash == null || !ForeignHash.hasForeignPrefix(hash)) {
       return null;
     }
     try {
@@ -194,23 +194,26 @@ public final class Passwords implements AutoCloseable {
     checks.increment();
     long startNanos = System.nanoTime();
     try {
-      if (hash != null && ForeignHash.isOne(hash) && ForeignHash.parse(hash).matches(given)) {
+      if (hash != null
+          && ForeignHash.hasForeignPrefix(hash)
+          && ForeignHash.parse(hash).matches(given)) {
         return true;
       }
       ScramVerifier verifier = hash == null ? null : ScramVerifier.parse(hash);
       if (verifier != null && verifier.matches(given)) {
         return true;
       }
-      String against = hash == null || ForeignHash.isOne(hash) || isScram(hash) ? NOBODY : hash;
+      String against =
+          hash == null || ForeignHash.hasForeignPrefix(hash) || isScram(hash) ? DUMMY_HASH : hash;
       boolean isRight =
-          OWN.matcher(against).matches()
+          RELAIS_HASH.matcher(against).matches()
               ? Password.check(given, against).with(Argon2Function.getInstanceFromHash(against))
-              : others.matches(given, against);
+              : foreignArgon2.matches(given, against);
       if (isRight && against.equals(hash)) {
         return true;
       }
       if (verifier == null) { // so that a refusal takes as long as for a user with a verifier
-        var unused = NO_VERIFIER.matches(given);
+        var unused = DUMMY_VERIFIER.matches(given);
       }
       return false;
     } catch (RuntimeException e) { // malformed hash

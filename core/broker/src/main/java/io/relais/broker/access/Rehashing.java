@@ -33,10 +33,10 @@ public final class Rehashing implements AutoCloseable {
   /// Rehashes the password if necessary. Skips SCRAM verifiers, which SCRAM logins need, and
   /// generated passwords, which need no slow hash.
   void onLogin(String username, String password, String hash, HashAlgorithm algorithm) {
-    if (algorithm.hasMade(hash)
+    if (algorithm.isAlgorithmOf(hash)
         || keepsHash.test(username)
         || Passwords.isScram(hash)
-        || GeneratedPassword.looksLikeOne(password)
+        || GeneratedPassword.looksGenerated(password)
         || waiting.size() >= WAITING_MAX
         || !waiting.add(username)) {
       return;

@@ -120,7 +120,7 @@ public record Rule(
             .anyMatch(level -> level.length() > 2 && FilterPattern.namesClients(level));
   }
 
-  boolean isAboutConnecting() {
+  boolean isConnectRule() {
     return action == Action.CONNECT;
   }
 
@@ -128,22 +128,22 @@ public record Rule(
   ///
   /// @param commonName the common name of the client certificate
   /// @param groups the groups of the client
-  boolean isAbout(Client client, @Nullable String commonName, Set<String> groups) {
-    return (username == null || username.equals(named(client)))
-        && (clientId == null || isAboutId(clientId, client))
+  boolean appliesTo(Client client, @Nullable String commonName, Set<String> groups) {
+    return (username == null || username.equals(usernameOrEmpty(client)))
+        && (clientId == null || matchesClientId(clientId, client))
         && (address == null || address.contains(client.address()))
         && (certificateName == null || certificateName.equals(commonName))
         && (group == null || groups.contains(group))
         && (listener == null || listener.equals(client.listener()));
   }
 
-  private boolean isAboutId(String expected, Client client) {
-    return isAboutConnecting()
+  private boolean matchesClientId(String expected, Client client) {
+    return isConnectRule()
         ? ClientIdPattern.matches(expected, client.ownId(), client.username())
         : expected.equals(client.ownId());
   }
 
-  private static String named(Client client) {
+  private static String usernameOrEmpty(Client client) {
     String name = client.username();
     return name == null ? "" : name;
   }

@@ -25,7 +25,7 @@ public final class Rules implements Policy {
   private record Prepared(Rule rule, @Nullable Applied forAll) {
     /// @return null if the rule does not apply to this client
     @Nullable Applied to(Client client, @Nullable String commonName, Set<String> groups) {
-      if (!rule.isAbout(client, commonName, groups)) {
+      if (!rule.appliesTo(client, commonName, groups)) {
         return null;
       }
       if (forAll != null) {
@@ -37,23 +37,23 @@ public final class Rules implements Policy {
   }
 
   private final List<Prepared> rules;
-  private final boolean nameCertificates;
-  private final boolean nameGroups;
-  private final boolean closed;
-  private final boolean rulesConnecting; // whether there is at least one connect rule
-  private final boolean rulesTopics;
+  private final boolean usesCertificateNames;
+  private final boolean usesGroups;
+  private final boolean denyByDefault;
+  private final boolean hasConnectRules; // whether there is at least one connect rule
+  private final boolean hasTopicRules;
 
   public Rules(List<Rule> rules) {
     this(rules, false);
   }
 
   private Rules(List<Rule> rules, boolean denyByDefault) {
-    this.closed = denyByDefault;
+    this.denyByDefault = denyByDefault;
     this.rules = rules.stream().map(Rules::prepared).toList();
-    this.nameCertificates = rules.stream().anyMatch(rule -> rule.certificateName() != null);
-    this.nameGroups = rules.stream().anyMatch(rule -> rule.group() != null);
-    this.rulesConnecting = rules.stream().anyMatch(Rule::isAboutConnecting);
-    this.rulesTopics = !rules.stream().allMatch(Rule::isAboutConnecting);
+    this.usesCertificateNames = rules.stream().anyMatch(rule -> rule.certificateName() != null);
+    this.usesGroups = rules.stream().anyMatch(rule -> rule.group() != null);
+    this.hasConnectRules = rules.stream().anyMatch(Rule::isConnectRule);
+    this.hasTopicRules = !rules.stream().allMatch(Rule::isConnectRule);
   }
 
   /// Returns rules that deny everything they do not allow, even if the list is empty. They also
@@ -88,12 +88,12 @@ public final class Rules implements Policy {
 
   @Override
   public Policy forClient(Client client) {
-    String commonName = nameCertificates ? client.commonName() : null;
-    Set<String> groups = nameGroups ? client.groups() : Set.of();
+    String commonName = usesCertificateNames ? client.commonName() : null;
+    Set<String> groups = usesGroups ? client.groups() : Set.of();
     List<Applied> applied = new ArrayList<>();
     for (Prepared prepared : rules) {
       Applied appliedRule =
-          prepared.rule.isAboutConnecting() ? null : prepared.to(client, commonName, groups);
+          prepared.rule.isConnectRule() ? null : prepared.to(client, commonName, groups);
       if (appliedRule != null) {
         applied.add(appliedRule);
       }
@@ -101,8 +101,8 @@ public final class Rules implements Policy {
     return new OfClient(
         this,
         applied.toArray(Applied[]::new),
-        !rulesTopics && !closed,
-        client.isLocal() && !closed);
+        !hasTopicRules && !denyByDefault,
+        client.isLocal() && !denyByDefault);
   }
 
   public List<Rule> rules() {
@@ -125,10 +125,10 @@ public final class Rules implements Policy {
 
   /// Whether a client may connect with its client ID.
   public Decision onConnect(Client client) {
-    if (!rulesConnecting) {
+    if (!hasConnectRules) {
       return new Decision(true, -1);
     }
-    int index = first(client, candidate -> candidate.rule.isAboutConnecting());
+    int index = first(client, candidate -> candidate.rule.isConnectRule());
     return new Decision(index >= 0 && rules.get(index).rule.effect() == Effect.ALLOW, index);
   }
 
@@ -241,10 +241,10 @@ public final class Rules implements Policy {
           return candidate.verdict();
         }
       }
-      return unruled(filter);
+      return defaultVerdict(filter);
     }
 
-    private Verdict unruled(String filter) {
+    private Verdict defaultVerdict(String filter) {
       return (isOfTheBroker(filter) ? local : open) ? Verdict.ALLOW : Verdict.DENY;
     }
 
@@ -265,7 +265,7 @@ public final class Rules implements Policy {
           return candidate.rule.effect() == Effect.ALLOW;
         }
       }
-      return unruled(topic) == Verdict.ALLOW;
+      return defaultVerdict(topic) == Verdict.ALLOW;
     }
   }
 }

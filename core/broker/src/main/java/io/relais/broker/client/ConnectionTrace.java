@@ -62,7 +62,7 @@ public final class ConnectionTrace {
     probe =
         found.length == 0
             ? null
-            : new Probe(timeline, id, name, written(), client.version(), found);
+            : new Probe(timeline, id, name, addressText(), client.version(), found);
     outbox.watch(probe);
   }
 
@@ -74,18 +74,18 @@ public final class ConnectionTrace {
   }
 
   /// Records a packet in the timeline, if it is one of the important types.
-  public void tell(Direction direction, Packet packet, ProtocolVersion version, int bytes) {
+  public void recordPacket(Direction direction, Packet packet, ProtocolVersion version, int bytes) {
     if (timeline.isOn() && Timeline.isControl(packet.type())) {
-      timeline.packet(id(), username(), written(), direction, packet, version, bytes);
+      timeline.packet(id(), username(), addressText(), direction, packet, version, bytes);
     }
   }
 
   /// Records an event that is not a packet.
   public void note(String sentence) {
     if (client != null && (timeline.isOn() || probe != null)) {
-      TimelineEntry entry = timeline.note(id(), username(), written(), sentence);
+      TimelineEntry entry = timeline.note(id(), username(), addressText(), sentence);
       if (probe != null) {
-        probe.tell(entry);
+        probe.report(entry);
       }
     }
   }
@@ -95,9 +95,9 @@ public final class ConnectionTrace {
   }
 
   public void refusedMessage(String topic, String reason) {
-    TimelineEntry entry = timeline.refusedMessage(id(), username(), written(), topic, reason);
+    TimelineEntry entry = timeline.refusedMessage(id(), username(), addressText(), topic, reason);
     if (probe != null) {
-      probe.tell(entry);
+      probe.report(entry);
     }
   }
 
@@ -115,7 +115,7 @@ public final class ConnectionTrace {
     return client == null ? null : client.username();
   }
 
-  private String written() {
+  private String addressText() {
     return Client.written(address);
   }
 

@@ -14,12 +14,12 @@ public final class LongNames {
   private static final int USUAL_LEVELS = 10;
   private static final int LEVEL_BYTES = 90; // one node of the subscription tree
 
-  private final ByteBudget ofLoop;
+  private final ByteBudget loopBudget;
   private final long max;
   private long taken;
 
   public LongNames(ByteBudget loopBudget, long max) {
-    this.ofLoop = loopBudget;
+    this.loopBudget = loopBudget;
     this.max = max;
   }
 
@@ -38,7 +38,7 @@ public final class LongNames {
     if (bytes == 0) {
       return true;
     }
-    if (taken + bytes > max || !ofLoop.take(bytes)) {
+    if (taken + bytes > max || !loopBudget.take(bytes)) {
       return false;
     }
     taken += bytes;
@@ -49,7 +49,7 @@ public final class LongNames {
   public void giveBack(long bytes) {
     long given = Math.min(bytes, taken);
     taken -= given;
-    ofLoop.giveBack(given);
+    loopBudget.giveBack(given);
   }
 
   public void giveBackAll() {

@@ -86,7 +86,7 @@ public final class Admission {
 
   /// Checks whether the client may connect. Then calls [ConnectHandler#onAdmitted], or refuses the
   /// client.
-  void ask(Client unverified, Packet.Connect connect, Peer peer) {
+  void admit(Client unverified, Packet.Connect connect, Peer peer) {
     client = unverified;
     if (connection.isOfBridge()) {
       connection.reader().pause(PauseReason.ANSWER);
@@ -140,7 +140,7 @@ public final class Admission {
     }
     connection.reader().pause(PauseReason.ANSWER);
     policyAsked = true;
-    askPolicy(known, () -> life().continueConnect(ConnectHandler::onAdmitted));
+    checkPolicy(known, () -> life().continueConnect(ConnectHandler::onAdmitted));
   }
 
   /// @param detail the cause, for the log. The client only learns that its login was refused
@@ -323,7 +323,7 @@ public final class Admission {
     if (session != null) {
       session.onPolicy();
     }
-    askAgain();
+    recheckPolicy();
   }
 
   /// Called when these users were deleted or their groups have changed.
@@ -338,7 +338,7 @@ public final class Admission {
     }
     if (!authentication.hasRemoved(known)) {
       if (known.grant().ofStoredUser()) {
-        become(withGroups(known));
+        changeIdentity(withGroups(known));
       }
     } else if (life().isOpening()) {
       refuseLogin(ReasonCode.BAD_USER_NAME_OR_PASSWORD, USER_REMOVED);
@@ -358,14 +358,14 @@ public final class Admission {
   void onReauthenticated(Client identity) {
     Client known = withGroups(identity);
     trace().onRenamed(known);
-    become(known);
+    changeIdentity(known);
     if (life().isOpen()) {
       limitRates();
     }
     onBans(rules.bans().now());
   }
 
-  private void become(Client identity) {
+  private void changeIdentity(Client identity) {
     if (leavesTenant(identity)) {
       return;
     }
@@ -374,18 +374,18 @@ public final class Admission {
     if (session != null) {
       session.onReauthenticated(identity);
     }
-    askAgain();
+    recheckPolicy();
   }
 
   /// Checks again whether the policy lets the client connect. If an earlier check is still running,
   /// the client must pass both checks.
-  private void askAgain() {
+  private void recheckPolicy() {
     if (policyAsked && client != null && !life().isOver()) {
-      askPolicy(client, () -> {});
+      checkPolicy(client, () -> {});
     }
   }
 
-  private void askPolicy(Client identity, Runnable ifAllowed) {
+  private void checkPolicy(Client identity, Runnable ifAllowed) {
     Policy.Verdict verdict =
         rules
             .policy()
@@ -418,7 +418,7 @@ public final class Admission {
     Rules deciding = rules.policy().rules(identity);
     return deciding == null || deciding.onConnect(identity).allowed()
         ? PublishTracing.OTHER_POLICY
-        : PublishTracing.decided(deciding, deciding.onConnect(identity), identity);
+        : PublishTracing.describeDecision(deciding, deciding.onConnect(identity), identity);
   }
 
   /// Adds the user's groups if the user is kept in the store. This must run on the loop, so that

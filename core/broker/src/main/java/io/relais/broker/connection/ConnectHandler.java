@@ -113,7 +113,7 @@ final class ConnectHandler {
   }
 
   /// The unverified identity from this CONNECT. The client ID may be empty.
-  Client asking() {
+  Client unverifiedClient() {
     return client(connect, connect.clientId(), peer);
   }
 
@@ -126,7 +126,7 @@ final class ConnectHandler {
     Packet.Will will = connect.will();
     String problem = problemWithId(connect.clientId());
     if (connection.isOfBridge()) {
-      admission.ask(reports.attached(asking(), connect), connect, peer);
+      admission.admit(reports.attached(unverifiedClient(), connect), connect, peer);
     } else if (settings.mqtt().redirectTo() != null) {
       redirect(settings.mqtt().redirectTo(), settings.mqtt().redirectForGood());
     } else if (store.isDraining()) {
@@ -149,7 +149,7 @@ final class ConnectHandler {
     } else {
       Client unverified = client(connect, isUnnamed() ? assignedId() : connect.clientId(), peer);
       trace.onRenamed(unverified);
-      admission.ask(reports.attached(unverified, connect), connect, peer);
+      admission.admit(reports.attached(unverified, connect), connect, peer);
     }
   }
 
@@ -328,7 +328,7 @@ final class ConnectHandler {
         List<Properties.Entry> all =
             new ArrayList<>(PacketDecoder.trustedProperties(message.properties()).entries());
         originalWill.properties().entries().stream()
-            .filter(SessionClaim::isAboutTime)
+            .filter(SessionClaim::isTimeInterval)
             .forEach(all::add);
         takeSession(
             new Packet.Will(
@@ -411,7 +411,7 @@ final class ConnectHandler {
     }
     connection.deadlines().onOpen(keepAlive);
     if (keepAlive == 0) {
-      connection.probeWhileSilent();
+      connection.enableTcpKeepAlive();
     }
     reports.onConnected(
         loop, session.client(), connect.cleanStart(), keepAlive, connection.isOfBridge());

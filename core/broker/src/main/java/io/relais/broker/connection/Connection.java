@@ -194,7 +194,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
     if (!isReading()) {
       return;
     }
-    if (outbox().isFullOfAnswers()) {
+    if (outbox().isFullOfResponses()) {
       reader.pause(PauseReason.OUTPUT); // backpressure on a client that does not read its acks
     } else if (loop.isOverloaded()) {
       reader.pause(PauseReason.RELIEF);
@@ -289,7 +289,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
       onAck(session, ack);
     } else {
       Packet packet = PacketDecoder.decode(replies.version(), Sender.CLIENT, array, at, end);
-      trace.tell(Direction.IN, packet, replies.version(), end - at);
+      trace.recordPacket(Direction.IN, packet, replies.version(), end - at);
       onPacket(session, packet);
     }
   }
@@ -314,7 +314,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
             new UnsubscribeRequest(
                 session, unsubscribe, services.remote(), services.rules().rewrites().now());
         reader.pause(PauseReason.ANSWER);
-        request.run(unsuback -> answerAndReadOn(List.of(unsuback)));
+        request.run(unsuback -> respondAndResume(List.of(unsuback)));
       }
       case Packet.Pingreq() -> replies.send(new Packet.Pingresp());
       case Packet.Disconnect disconnect -> onDisconnect(session, disconnect);
@@ -342,10 +342,10 @@ public final class Connection extends ChannelInboundHandlerAdapter
           ConnectHandler.client(connect, connect.clientId(), peer()), connect.username());
       trace.received(array, at, end); // the client could not be traced before CONNECT
     }
-    trace.tell(Direction.IN, packet, replies.version(), end - at);
+    trace.recordPacket(Direction.IN, packet, replies.version(), end - at);
     switch (packet) {
       case Packet.Connect connectPacket when life.phase() == Phase.WAITING ->
-          life.onConnect(newOpening(connectPacket));
+          life.onConnect(newConnectHandler(connectPacket));
       case Packet.Connect unused -> throw secondConnect();
       case Packet.Auth auth when admission.awaitsAuth() -> admission.onAuth(auth);
       case Packet.Disconnect unused -> life.closeNow();
@@ -355,7 +355,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
     }
   }
 
-  private ConnectHandler newOpening(Packet.Connect connect) {
+  private ConnectHandler newConnectHandler(Packet.Connect connect) {
     return new ConnectHandler(
         loop,
         this,
@@ -397,7 +397,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
   Packet.Subscribe readSubscribe(byte[] array, int at, int end) throws MalformedPacket {
     trace.received(array, at, end);
     Packet packet = PacketDecoder.decode(replies.version(), Sender.CLIENT, array, at, end);
-    trace.tell(Direction.IN, packet, replies.version(), end - at);
+    trace.recordPacket(Direction.IN, packet, replies.version(), end - at);
     return (Packet.Subscribe) packet;
   }
 
@@ -405,10 +405,10 @@ public final class Connection extends ChannelInboundHandlerAdapter
     // the client may subscribe to a topic that it has just published to
     parts.distributor().deliverOwn();
     reader.pause(PauseReason.ANSWER);
-    request.run(this::answerAndReadOn);
+    request.run(this::respondAndResume);
   }
 
-  private void answerAndReadOn(List<Packet> answers) {
+  private void respondAndResume(List<Packet> answers) {
     for (Packet answer : answers) {
       if (life.isOpen()) {
         replies.answer(answer);
@@ -596,7 +596,7 @@ public final class Connection extends ChannelInboundHandlerAdapter
 
   /// Enables TCP keepalive to detect a dead client that has no MQTT keep-alive. Other clients do
   /// not get TCP keepalive, because they may sleep for longer than its timeout.
-  void probeWhileSilent() {
+  void enableTcpKeepAlive() {
     if (channel.isActive()) {
       channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
     }

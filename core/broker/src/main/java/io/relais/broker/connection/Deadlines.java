@@ -24,7 +24,7 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
 
   /// The time limit for handling the remaining packets of a client that has closed the connection.
   /// Rate limits may delay these packets.
-  private static final long LEFT_INPUT_MILLIS = 10_000;
+  private static final long REMAINING_INPUT_MILLIS = 10_000;
 
   /// How long a login check may take, in addition to the listener's connect timeout. During this
   /// time, the client is waiting for the broker.
@@ -41,8 +41,8 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
   private final int connectMillis; // the time left for CONNECT
   private long loginEndsMillis = Long.MAX_VALUE; // when the client's credentials expire
   private long endBeganMillis; // when the client's input ended, or closing began
-  private long lastSignMillis; // the client's last activity
-  private int bytesSinceSign;
+  private long lastActivityMillis; // the client's last activity
+  private int bytesSinceActivity;
   private int keepAliveSeconds;
   private long outputTakenBytes; // the outbox's `takenBytes` at the last call of `hasReadOutput`
 
@@ -53,7 +53,7 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
     this.connection = connection;
     this.openedMillis = loop.nowMillis();
     this.connectMillis = connectMillis;
-    this.lastSignMillis = openedMillis;
+    this.lastActivityMillis = openedMillis;
   }
 
   @Override
@@ -64,7 +64,7 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
   /// Returns the time of the client's last activity.
   @Override
   public long seenMillis() {
-    return connection.reader().isHandling() ? loop.nowMillis() : lastSignMillis;
+    return connection.reader().isHandling() ? loop.nowMillis() : lastActivityMillis;
   }
 
   @Override
@@ -77,15 +77,15 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
   }
 
   void onInput(int bytes) {
-    bytesSinceSign += bytes;
-    if (bytesSinceSign >= PROGRESS_BYTES) {
+    bytesSinceActivity += bytes;
+    if (bytesSinceActivity >= PROGRESS_BYTES) {
       onSignOfLife();
     }
   }
 
   void onSignOfLife() {
-    lastSignMillis = loop.nowMillis();
-    bytesSinceSign = 0;
+    lastActivityMillis = loop.nowMillis();
+    bytesSinceActivity = 0;
   }
 
   /// @param endsMillis when the credentials of the client expire
@@ -117,7 +117,7 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
           connectEndsMillis() + (connection.admission().isExchange() ? 0 : LOGIN_MILLIS);
       case OPEN ->
           connection.reader().hasEnded()
-              ? endBeganMillis + LEFT_INPUT_MILLIS
+              ? endBeganMillis + REMAINING_INPUT_MILLIS
               : Math.min(keepAliveEndsMillis(), loginEndsMillis);
       case CLOSING ->
           endBeganMillis + (connection.claim().isAwaited() ? RELEASE_MILLIS : CLOSE_MILLIS);
@@ -130,7 +130,7 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
   }
 
   private long keepAliveEndsMillis() {
-    return keepAliveSeconds == 0 ? Long.MAX_VALUE : lastSignMillis + keepAliveSeconds * 1500L;
+    return keepAliveSeconds == 0 ? Long.MAX_VALUE : lastActivityMillis + keepAliveSeconds * 1500L;
   }
 
   @Override
@@ -138,7 +138,7 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
     switch (connection.life().phase()) {
       case WAITING, OPENING -> {
         LOG.debug("{} did not log in in time", connection);
-        connection.life().closeLate(); // [MQTT-3.14.0-1]
+        connection.life().closeOnLoginTimeout(); // [MQTT-3.14.0-1]
       }
       case OPEN -> onDeadlineWhileOpen();
       case CLOSING -> connection.life().closeNow();
@@ -150,18 +150,18 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
     PacketReader reader = connection.reader();
     if (reader.hasEnded()) {
       LOG.debug("{} is closed before all its packets were handled", connection);
-      connection.life().closeLeftInput();
+      connection.life().closeOnInputTimeout();
     } else if (loop.nowMillis() >= loginEndsMillis) {
       LOG.debug("{} is closed: its credentials have expired", connection);
       connection
           .life()
           .disconnect(ReasonCode.NOT_AUTHORIZED, "the client's credentials have expired");
-    } else if (reader.isPaused() && (!reader.isPausedByClient() || takesOutput())) {
-      lastSignMillis = loop.nowMillis(); // the broker paused reading, so the client is not idle
+    } else if (reader.isPaused() && (!reader.isPausedByClient() || hasReadOutput())) {
+      lastActivityMillis = loop.nowMillis(); // the broker paused reading, so the client is not idle
       wheel.add(this, loop.nowMillis());
     } else if (connection.outbox().stalledMillis() < keepAliveSeconds * 1000L) {
       // The client is still reading, and may send nothing until it has the whole message.
-      lastSignMillis = loop.nowMillis() - keepAliveSeconds * 1000L;
+      lastActivityMillis = loop.nowMillis() - keepAliveSeconds * 1000L;
       wheel.add(this, loop.nowMillis());
     } else {
       loop.counters().increment(Counter.KEEP_ALIVE_TIMEOUTS);
@@ -174,7 +174,7 @@ final class Deadlines implements TimerWheel.Timed, SessionConnection.Activity {
   }
 
   /// Whether the client has read anything since the last call.
-  private boolean takesOutput() {
+  private boolean hasReadOutput() {
     long taken = connection.outbox().takenBytes();
     boolean takes = taken != outputTakenBytes;
     outputTakenBytes = taken;

@@ -186,7 +186,7 @@ public final class Lifecycle implements SessionConnection.Termination {
   }
 
   /// Closes the connection because the client did not log in before the timeout.
-  void closeLate() {
+  void closeOnLoginTimeout() {
     Cause cause =
         !isOpening()
             ? Cause.NO_CONNECT_IN_TIME
@@ -222,12 +222,14 @@ public final class Lifecycle implements SessionConnection.Termination {
   private void logRefusal(@Nullable ReasonCode reason, Cause cause) {
     Peer peer = connection.peer();
     Client unverified =
-        opening == null ? Client.unknown(cause.clientId(), peer.address()) : opening.asking();
-    connection.trace().note(Timeline.REFUSED + cause.why());
+        opening == null
+            ? Client.unknown(cause.clientId(), peer.address())
+            : opening.unverifiedClient();
+    connection.trace().note(Timeline.REFUSED + cause.reason());
     devices.onRefusedLogin(
-        unverified, store.logTimeMillis(), ClientEvents.word(reason), cause.text());
+        unverified, store.logTimeMillis(), ClientEvents.reasonName(reason), cause.text());
     String clientId = unverified.clientId().isEmpty() ? null : unverified.clientId();
-    reports.onRefused(peer, reason, new Cause(cause.why(), cause.advice(), clientId));
+    reports.onRefused(peer, reason, new Cause(cause.reason(), cause.advice(), clientId));
   }
 
   private void sendRefusal(
@@ -324,7 +326,7 @@ public final class Lifecycle implements SessionConnection.Termination {
   }
 
   /// Closes the connection because handling its remaining packets is taking too long.
-  void closeLeftInput() {
+  void closeOnInputTimeout() {
     if (connection.claim().isAwaited()) {
       disconnect(ReasonCode.SESSION_TAKEN_OVER, null);
     } else {
@@ -504,7 +506,7 @@ public final class Lifecycle implements SessionConnection.Termination {
       loop.counters().increment(Counter.SESSIONS_TAKEN_OVER);
     }
     if (wasOpen && session != null) {
-      String reasonName = ClientEvents.word(reason);
+      String reasonName = ClientEvents.reasonName(reason);
       connection.trace().note("ended: " + reasonName);
       session.onLeft(devices, store.logTimeMillis(), reasonName);
       reports.onDisconnected(loop, session.client(), reason);

@@ -37,7 +37,7 @@ final class Login {
   private @Nullable String givenName;
   private @Nullable Exchange exchange;
   private byte @Nullable [] lastData; // for the CONNACK
-  private boolean thinking; // an authentication source is still processing the last AUTH
+  private boolean isStepPending; // an authentication source is still processing the last AUTH
 
   Login(Authentication authentication, Loop loop, Connection connection) {
     this.authentication = authentication;
@@ -74,10 +74,10 @@ final class Login {
       admission().onLoggedIn(unverified.withUsername(certificateName));
       return;
     }
-    ask(unverified, connect);
+    authenticate(unverified, connect);
   }
 
-  private void ask(Client unverified, Packet.Connect connect) {
+  private void authenticate(Client unverified, Packet.Connect connect) {
     // Many tools send empty fields where the user has entered nothing.
     String username = "".equals(connect.username()) ? null : connect.username();
     byte[] password = connect.password();
@@ -120,7 +120,7 @@ final class Login {
       case Answer.Accept(String username, Grant grant) ->
           admission().onLoggedIn(unverified.with(username, grant));
       case Answer.Refuse refuse when refuse == Answer.NO_ROOM && mayWait() ->
-          retry(() -> ask(unverified, connect));
+          retry(() -> authenticate(unverified, connect));
       case Answer.Refuse refuse -> admission().refuseLogin(refuse);
       case Answer.Abstain() ->
           throw new IllegalStateException("The chain of authentication always decides");
@@ -143,7 +143,7 @@ final class Login {
   }
 
   private void step(Exchange currentExchange, byte @Nullable [] data) {
-    thinking = true;
+    isStepPending = true;
     currentExchange.step(
         data,
         next ->
@@ -159,7 +159,7 @@ final class Login {
   }
 
   private void onStep(Step next) {
-    thinking = false;
+    isStepPending = false;
     Client client = admission().client();
     Lifecycle life = connection.life();
     if (client == null || life.isOver()) {
@@ -201,13 +201,13 @@ final class Login {
 
   /// Whether the client may send AUTH before CONNACK.
   boolean awaitsAuth() {
-    return exchange != null && !thinking;
+    return exchange != null && !isStepPending;
   }
 
   /// Continues an AUTH exchange. After CONNACK, the packet can also start a new exchange.
   void onAuth(Packet.Auth auth, Client client) throws MalformedPacket {
     checkMethod(auth); // [MQTT-4.12.0-7]
-    if (thinking) {
+    if (isStepPending) {
       throw new MalformedPacket(
           ReasonCode.PROTOCOL_ERROR, "The client sent AUTH before it received a response");
     }

@@ -13,33 +13,33 @@ import java.util.function.Consumer;
 /// Owner: the loop.
 public final class LoopConnections {
   private final Loop loop;
-  private final AtomicInteger ofNode;
+  private final AtomicInteger nodeCount;
   private final Set<Connection> connections = new HashSet<>();
 
   /// @param nodeCount the counter for the connections of all loops
   LoopConnections(Loop loop, AtomicInteger nodeCount) {
     this.loop = loop;
-    this.ofNode = nodeCount;
+    this.nodeCount = nodeCount;
   }
 
   void add(Connection connection) {
     assert loop.inEventLoop();
     connections.add(connection);
     loop.counters().increment(Counter.CONNECTIONS_OPENED);
-    ofNode.incrementAndGet();
+    nodeCount.incrementAndGet();
   }
 
   void remove(Connection connection) {
     assert loop.inEventLoop();
     if (connections.remove(connection)) {
       loop.counters().increment(Counter.CONNECTIONS_CLOSED);
-      ofNode.decrementAndGet();
+      nodeCount.decrementAndGet();
     }
   }
 
   /// Returns the total number of connections on all loops. May be called from any thread.
   public int countOfNode() {
-    return ofNode.get();
+    return nodeCount.get();
   }
 
   public void forEach(Consumer<Connection> action) {

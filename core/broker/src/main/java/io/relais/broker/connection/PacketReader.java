@@ -174,7 +174,7 @@ final class PacketReader {
     if (pauses != 0 && at < end) {
       stopSocket();
     }
-    readOn();
+    resumeSocket();
     return at;
   }
 
@@ -320,11 +320,11 @@ final class PacketReader {
     if (unfinished.length() > 0 && !life.isOver()) {
       handleUnfinished();
     }
-    readOn();
+    resumeSocket();
     life.endIfHandled();
   }
 
-  private void readOn() {
+  private void resumeSocket() {
     if (stopped && pauses == 0 && source == Source.OPEN) {
       stopped = false;
       channel.config().setAutoRead(true);
@@ -370,7 +370,7 @@ final class PacketReader {
       return; // the connection has ended
     }
     loop.updateTime();
-    long more = throttle == null ? 0 : throttle.moreMillis(loop.nowMillis());
+    long more = throttle == null ? 0 : throttle.remainingPauseMillis(loop.nowMillis());
     if (more > 0) {
       checkRateLimitsAfter(more);
     } else {
@@ -431,7 +431,7 @@ final class PacketReader {
       unfinished.end(false);
     }
     pauses = 0;
-    readOn();
+    resumeSocket();
   }
 
   /// Releases the memory of packets that were not handled.

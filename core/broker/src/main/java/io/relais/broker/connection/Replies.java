@@ -26,7 +26,7 @@ final class Replies {
   private final ConnectionTrace trace;
   private ProtocolVersion version = ProtocolVersion.MQTT_3_1_1;
   private int packetBytesMax = Integer.MAX_VALUE;
-  private boolean explains = true; // the client's Request Problem Information flag
+  private boolean wantsProblemInformation = true; // the client's Request Problem Information flag
   private boolean closed;
 
   Replies(Outbox outbox, ConnectionTrace trace) {
@@ -50,7 +50,7 @@ final class Replies {
             Math.min(
                 properties.longValue(Property.MAXIMUM_PACKET_SIZE, Integer.MAX_VALUE),
                 Integer.MAX_VALUE);
-    explains = properties.intValue(Property.REQUEST_PROBLEM_INFORMATION, 1) == 1;
+    wantsProblemInformation = properties.intValue(Property.REQUEST_PROBLEM_INFORMATION, 1) == 1;
   }
 
   /// Chooses the protocol version for refusing a malformed CONNECT. Only a client that can parse
@@ -107,29 +107,29 @@ final class Replies {
   ///
   /// @return false if the packet is larger than the client accepts
   boolean answer(Packet packet) {
-    Packet sent = sent(packet);
+    Packet sent = trySend(packet);
     if (sent == null) {
       return false;
     }
-    trace.tell(Direction.OUT, sent, version, PacketEncoder.size(sent, version));
+    trace.recordPacket(Direction.OUT, sent, version, PacketEncoder.size(sent, version));
     return true;
   }
 
   void send(Packet packet) {
-    var unused = sent(packet);
+    var unused = trySend(packet);
   }
 
   /// Sends a packet, without its reason string and user properties if necessary.
   ///
   /// @return the packet as it was sent, or null if nothing was sent
-  private @Nullable Packet sent(Packet packet) {
+  private @Nullable Packet trySend(Packet packet) {
     if (closed) {
       return null;
     }
     Packet sent = packet;
     if (version.isV5()) {
       boolean mayExplain = packet instanceof Packet.Connack || packet instanceof Packet.Disconnect;
-      if (!explains && !mayExplain) { // [MQTT-3.1.2-29]
+      if (!wantsProblemInformation && !mayExplain) { // [MQTT-3.1.2-29]
         sent = withoutExplanation(packet);
       }
       if (isTooLarge(sent)) {

@@ -90,7 +90,7 @@ final class SessionClaim {
 
   private void claim(Session newSession, Packet.Connect connect, ConnectHandler connectHandler) {
     if (stage == Stage.GIVEN_UP) {
-      letGo(-1);
+      release(-1);
       return;
     }
     Packet.Will will = connect.will();
@@ -145,7 +145,7 @@ final class SessionClaim {
   static Command.StoredWill stored(Packet.Will will, String clientId) {
     Properties properties = will.properties();
     List<Properties.Entry> forwarded =
-        properties.entries().stream().filter(entry -> !isAboutTime(entry)).toList();
+        properties.entries().stream().filter(entry -> !isTimeInterval(entry)).toList();
     String topic = will.topic();
     var message =
         new Message(
@@ -164,7 +164,7 @@ final class SessionClaim {
   }
 
   /// Whether a will property is a time interval, which is not forwarded unchanged.
-  static boolean isAboutTime(Properties.Entry entry) {
+  static boolean isTimeInterval(Properties.Entry entry) {
     return entry.property() == Property.WILL_DELAY_INTERVAL
         || entry.property() == Property.MESSAGE_EXPIRY_INTERVAL;
   }
@@ -179,7 +179,7 @@ final class SessionClaim {
       if (!(outcome instanceof Outcome.Claimed claimed && claimed.droppedWill())) {
         parting = Command.Parting.GOODBYE;
       }
-      letGo(-1);
+      release(-1);
       return;
     }
     stage = Stage.HELD;
@@ -219,11 +219,11 @@ final class SessionClaim {
       stage = Stage.GIVEN_UP;
       endReview();
     } else {
-      letGo(newExpirySeconds);
+      release(newExpirySeconds);
     }
   }
 
-  private void letGo(long newExpirySeconds) {
+  private void release(long newExpirySeconds) {
     if (session == null) {
       onEnded();
       return;

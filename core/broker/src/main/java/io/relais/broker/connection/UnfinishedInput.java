@@ -16,7 +16,7 @@ final class UnfinishedInput implements HeldMemory.Holder {
   private static final byte[] NONE = {};
   private static final int SPARE_BYTES = 256;
   // a read may extend this far past the end of the packet
-  private static final int BEHIND_BYTES = 64 * 1024;
+  private static final int OVERSHOOT_BYTES = 64 * 1024;
   static final int FREE_BYTES = 1024;
 
   private final BufferPool buffers;
@@ -27,7 +27,7 @@ final class UnfinishedInput implements HeldMemory.Holder {
   private int length;
   // the size of the first packet, or 0 if the size is unknown or the packet is complete
   private int needs;
-  private int besides; // bytes that the connection holds elsewhere
+  private int additionalBytes; // bytes that the connection holds elsewhere
   private boolean holds;
 
   UnfinishedInput(BufferPool buffers, LoopBudgets budgets, Connection connection) {
@@ -68,7 +68,7 @@ final class UnfinishedInput implements HeldMemory.Holder {
     if (all > array.length) {
       boolean reservesWholePacket = all < needs && needs / 4 <= all;
       int preferredSize =
-          reservesWholePacket ? needs + BEHIND_BYTES : Math.min(2 * length, 1 << 28);
+          reservesWholePacket ? needs + OVERSHOOT_BYTES : Math.min(2 * length, 1 << 28);
       int size = Math.max(all, preferredSize);
       byte[] larger = reservesWholePacket ? buffers.borrowClosely(size) : buffers.borrow(size);
       System.arraycopy(array, 0, larger, 0, length);
@@ -108,7 +108,7 @@ final class UnfinishedInput implements HeldMemory.Holder {
       System.arraycopy(from, start, array, 0, rest);
     }
     if (holds && start > 0) {
-      memory.beginAnew(this);
+      memory.restartTimeout(this);
     }
     length = rest;
     return true;
@@ -127,7 +127,7 @@ final class UnfinishedInput implements HeldMemory.Holder {
   }
 
   private boolean hold(int arrayBytes) {
-    long bytes = (long) arrayBytes + besides;
+    long bytes = (long) arrayBytes + additionalBytes;
     if (bytes <= FREE_BYTES) {
       release();
       return true;
@@ -147,7 +147,7 @@ final class UnfinishedInput implements HeldMemory.Holder {
   ///
   /// @return false if there is not enough memory, in which case the connection ends
   boolean holdBesides(int bytes) {
-    besides = bytes;
+    additionalBytes = bytes;
     return hold(array.length);
   }
 
@@ -158,7 +158,7 @@ final class UnfinishedInput implements HeldMemory.Holder {
   boolean onOpen() {
     release();
     memory = budgets.unfinished();
-    besides = 0;
+    additionalBytes = 0;
     return hold(array.length);
   }
 
@@ -191,7 +191,7 @@ final class UnfinishedInput implements HeldMemory.Holder {
   /// @param isRead whether a caller is still reading the array, in which case the array must not be
   ///   reused
   void end(boolean isRead) {
-    besides = 0;
+    additionalBytes = 0;
     if (isRead) {
       buffers.forget(array);
       forget();

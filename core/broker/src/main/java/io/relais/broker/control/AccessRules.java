@@ -23,7 +23,8 @@ public final class AccessRules {
   private static final int RULES_MAX = 10_000;
   private static final String KEY = "authorization.rules";
   private static final String SETTINGS = "settings";
-  private static final String OF_MESSAGES = "applies to messages, not to connecting; leave it out";
+  private static final String MESSAGES_ONLY =
+      "applies to messages, not to connecting; leave it out";
 
   private final Administration broker;
   private UnaryOperator<List<io.relais.broker.access.Rule>> restriction;
@@ -129,7 +130,7 @@ public final class AccessRules {
     if (origin != null) {
       throw ApiException.conflict("%s is set in %s; change the rules there".formatted(KEY, origin));
     }
-    return storing(newRules);
+    return storeCommand(newRules);
   }
 
   /// Whether the rules come from the configuration, in which case the stored rules are ignored.
@@ -153,10 +154,10 @@ public final class AccessRules {
   }
 
   private void store(List<Rule> all) {
-    BrokerAnswers.found(broker.submit(storing(all)));
+    BrokerAnswers.found(broker.submit(storeCommand(all)));
   }
 
-  private Command storing(List<Rule> all) {
+  private Command storeCommand(List<Rule> all) {
     ClusterControl cluster = broker.store().control();
     boolean areNewKind = parse(all).stream().anyMatch(io.relais.broker.access.Rule::isNewKind);
     List<String> older = cluster != null && areNewKind ? cluster.olderNodes() : List.of();
@@ -223,8 +224,8 @@ public final class AccessRules {
         io.relais.broker.access.Rule.problemWithClientId(parsedAction, rule.clientId()));
     boolean isAboutMessages = parsedAction != io.relais.broker.access.Rule.Action.CONNECT;
     boolean ofAnyQos = rule.maxQos() == null || rule.maxQos() == 2;
-    check.require(isAboutMessages || ofAnyQos, at + "maxQos", OF_MESSAGES);
-    check.require(isAboutMessages || rule.retain() == null, at + "retain", OF_MESSAGES);
+    check.require(isAboutMessages || ofAnyQos, at + "maxQos", MESSAGES_ONLY);
+    check.require(isAboutMessages || rule.retain() == null, at + "retain", MESSAGES_ONLY);
     AddressRange address = check.range(at + "address", rule.address());
     check.require(
         !"".equals(rule.listener()), at + "listener", "is empty; for all listeners, leave it out");

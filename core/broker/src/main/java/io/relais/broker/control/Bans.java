@@ -33,8 +33,8 @@ public final class Bans implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Bans.class);
   static final int BANS_MAX = 100_000;
   static final int COMPARED_MAX = 1_000;
-  private static final int FOUND_MAX = 10_000;
-  private static final int REMOVED_AT_ONCE = 10_000;
+  private static final int FLAPPING_QUEUE_MAX = 10_000;
+  private static final int REMOVAL_BATCH_SIZE = 10_000;
   private static final long SWEEP_SECONDS = 60;
 
   /// The key of a ban. There is at most one ban for each kind and value.
@@ -52,21 +52,22 @@ public final class Bans implements AutoCloseable {
   }
 
   /// A client that has connected too often, and how long to ban it.
-  private record Found(String clientId, Duration time) {}
+  private record FlappingClient(String clientId, Duration time) {}
 
   private final Administration broker;
-  private final DocumentCollection<Ban> shelf;
+  private final DocumentCollection<Ban> documents;
   private final Map<Name, Entry> entries = new HashMap<>();
-  private final BlockingQueue<Found> found = new LinkedBlockingQueue<>(FOUND_MAX);
-  private final Thread keeper =
-      Thread.ofPlatform().daemon().name("relais-bans").unstarted(this::keep);
+  private final BlockingQueue<FlappingClient> flappingClients =
+      new LinkedBlockingQueue<>(FLAPPING_QUEUE_MAX);
+  private final Thread maintenanceThread =
+      Thread.ofPlatform().daemon().name("relais-bans").unstarted(this::runMaintenance);
   private final TimeIds ids;
   private final BanTimes times;
 
   /// Applies the stored bans. Must be called before a listener opens.
   public Bans(Administration broker) {
     this.broker = broker;
-    this.shelf = new DocumentCollection<>(broker, "bans", Ban.class);
+    this.documents = new DocumentCollection<>(broker, "bans", Ban.class);
     this.ids = new TimeIds("%013x", broker.store());
     this.times = new BanTimes(broker.store().calendar());
     refresh();
@@ -75,25 +76,25 @@ public final class Bans implements AutoCloseable {
         .access()
         .onFlapping(
             (clientId, time) -> {
-              if (!found.offer(new Found(clientId, time))) {
+              if (!flappingClients.offer(new FlappingClient(clientId, time))) {
                 LOG.debug(
                     "'{}' connects too often, but too many other clients are waiting to be banned",
                     clientId);
               }
             });
-    keeper.start();
+    maintenanceThread.start();
   }
 
   /// Applies the stored bans, which other nodes change too. If two nodes have banned the same
   /// client, the ban that ends last applies.
   private synchronized void refresh() {
-    NavigableSet<String> storedIds = shelf.ids();
+    NavigableSet<String> storedIds = documents.ids();
     boolean anyRemoved = entries.values().removeIf(entry -> !storedIds.contains(entry.id));
     var known = new HashSet<String>();
     entries.values().forEach(entry -> known.add(entry.id));
     List<io.relais.broker.access.Ban> added = new ArrayList<>();
     for (String id : storedIds) {
-      Ban stored = known.contains(id) ? null : shelf.get(id);
+      Ban stored = known.contains(id) ? null : documents.get(id);
       if (stored != null) {
         var ban = parse(stored, times.endMillis(stored));
         Entry existing = entries.get(Name.of(ban));
@@ -113,7 +114,7 @@ public final class Bans implements AutoCloseable {
     long now = broker.store().logTimeMillis();
     List<io.relais.broker.access.Ban> resumed = new ArrayList<>();
     for (Entry before : List.copyOf(entries.values())) {
-      Ban stored = shelf.get(before.id);
+      Ban stored = documents.get(before.id);
       if (stored != null) {
         var ban = parse(stored, times.endMillis(stored));
         Entry after = entry(before.id, ban, stored);
@@ -160,12 +161,12 @@ public final class Bans implements AutoCloseable {
   }
 
   public NavigableSet<String> ids() {
-    return shelf.ids();
+    return documents.ids();
   }
 
   /// Returns the ban, or null if it does not exist or has expired.
   public @Nullable Ban get(String id) {
-    Ban ban = shelf.get(id);
+    Ban ban = documents.get(id);
     return ban == null || times.endMillis(ban) <= broker.store().logTimeMillis()
         ? null
         : times.inCalendarTime(ban);
@@ -189,8 +190,8 @@ public final class Bans implements AutoCloseable {
       throw ApiException.conflict(
           "There are %d range and pattern bans, which is the limit".formatted(COMPARED_MAX));
     }
-    Ban created = make(ban, given.reason(), given.until(), by, now);
-    shelf.put(String.valueOf(created.id()), created);
+    Ban created = create(ban, given.reason(), given.until(), by, now);
+    documents.put(String.valueOf(created.id()), created);
     enter(ban, created);
     putInForce(List.of(ban));
     return times.inCalendarTime(created);
@@ -214,7 +215,7 @@ public final class Bans implements AutoCloseable {
     return entries.values().stream().filter(entry -> entry.ban.isCompared()).count();
   }
 
-  private Ban make(
+  private Ban create(
       io.relais.broker.access.Ban ban,
       @Nullable String reason,
       @Nullable Instant until,
@@ -227,7 +228,7 @@ public final class Bans implements AutoCloseable {
   private void enter(io.relais.broker.access.Ban ban, Ban stored) {
     Entry over = entries.put(Name.of(ban), entry(String.valueOf(stored.id()), ban, stored));
     if (over != null) {
-      shelf.drop(over.id());
+      documents.drop(over.id());
     }
   }
 
@@ -237,22 +238,22 @@ public final class Bans implements AutoCloseable {
     if (ban == null) {
       return null;
     }
-    shelf.drop(id);
+    documents.drop(id);
     refresh();
     return ban;
   }
 
   // ---- automatic bans
 
-  private void keep() {
+  private void runMaintenance() {
     try {
       long sweptNanos = System.nanoTime();
       while (true) {
-        List<Found> batch = new ArrayList<>();
-        Found first = found.poll(SWEEP_SECONDS, TimeUnit.SECONDS);
+        List<FlappingClient> batch = new ArrayList<>();
+        FlappingClient first = flappingClients.poll(SWEEP_SECONDS, TimeUnit.SECONDS);
         if (first != null) {
           batch.add(first);
-          found.drainTo(batch);
+          flappingClients.drainTo(batch);
         }
         try {
           banFlapping(batch);
@@ -270,11 +271,11 @@ public final class Bans implements AutoCloseable {
   }
 
   /// Applies the bans before they are stored, because they should take effect quickly.
-  private synchronized void banFlapping(List<Found> batch) {
+  private synchronized void banFlapping(List<FlappingClient> batch) {
     long now = broker.store().logTimeMillis();
     List<io.relais.broker.access.Ban> added = new ArrayList<>();
     Map<String, Ban> created = new LinkedHashMap<>();
-    for (Found flapping : batch) {
+    for (FlappingClient flapping : batch) {
       long until = now + flapping.time.toMillis();
       var ban =
           new io.relais.broker.access.Ban(
@@ -284,7 +285,7 @@ public final class Bans implements AutoCloseable {
         continue;
       }
       Ban stored =
-          make(
+          create(
               ban,
               BanTimes.FLAPPING_REASON,
               Instant.ofEpochMilli(until),
@@ -296,7 +297,7 @@ public final class Bans implements AutoCloseable {
     }
     if (!added.isEmpty()) {
       putInForce(added);
-      shelf.putAll(created);
+      documents.putAll(created);
     }
   }
 
@@ -306,20 +307,20 @@ public final class Bans implements AutoCloseable {
   }
 
   private void removeAll(Predicate<Entry> isOver) {
-    List<Entry> over = entries.values().stream().filter(isOver).limit(REMOVED_AT_ONCE).toList();
+    List<Entry> over = entries.values().stream().filter(isOver).limit(REMOVAL_BATCH_SIZE).toList();
     if (over.isEmpty()) {
       return;
     }
-    shelf.dropAll(over.stream().map(Entry::id).toList());
+    documents.dropAll(over.stream().map(Entry::id).toList());
     over.forEach(entry -> entries.remove(Name.of(entry.ban)));
     putInForce(List.of());
   }
 
   @Override
   public void close() {
-    keeper.interrupt();
+    maintenanceThread.interrupt();
     try {
-      keeper.join(TimeUnit.SECONDS.toMillis(5));
+      maintenanceThread.join(TimeUnit.SECONDS.toMillis(5));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -53,7 +53,7 @@ public final class Explainer {
   private static final InetSocketAddress NOWHERE = InetSocketAddress.createUnresolved("", 0);
 
   /// Looks like a client ID that the broker generates.
-  private static final String MADE_UP = "relais-0123456789abcdefghijkl";
+  private static final String SAMPLE_CLIENT_ID = "relais-0123456789abcdefghijkl";
 
   private final Administration broker;
   private final AccessRules authorization;
@@ -94,7 +94,7 @@ public final class Explainer {
               "'%s' is connected from %s as %s"
                   .formatted(clientId, state.address(), user(state.username()))));
       Client connected = BrokerAnswers.await(broker.access().identity(state.clientId()));
-      return withGroupsTold(
+      return reportGroups(
           connected == null
               ? identity(clientId, state.username(), state.address(), listener(null))
               : connected,
@@ -110,7 +110,7 @@ public final class Explainer {
                     clientId == null ? "any client ID" : "a client with the ID '" + clientId + "'",
                     user(username),
                     from.getAddress().getHostAddress())));
-    Client assumed = withGroupsTold(identity(clientId, username, from, listener(listener)), steps);
+    Client assumed = reportGroups(identity(clientId, username, from, listener(listener)), steps);
     return placed(assumed, username, steps);
   }
 
@@ -141,7 +141,7 @@ public final class Explainer {
 
   /// Adds a step that lists the client's groups. A real login may add groups from a token or
   /// certificate, and this client has neither, so the explanation shows which groups were used.
-  private static Client withGroupsTold(Client client, List<Step> steps) {
+  private static Client reportGroups(Client client, List<Step> steps) {
     Set<String> groups = client.groups();
     if (!groups.isEmpty()) {
       steps.add(
@@ -202,7 +202,11 @@ public final class Explainer {
       String noRuleReason,
       List<Step> steps) {
     String outcome = decision.allowed() ? "allowed" : "denied";
-    steps.add(new Step("authorization", outcome, why(decision, rules, isFromLogin, noRuleReason)));
+    steps.add(
+        new Step(
+            "authorization",
+            outcome,
+            describeDecision(decision, rules, isFromLogin, noRuleReason)));
     return decision.allowed();
   }
 
@@ -231,12 +235,12 @@ public final class Explainer {
     return true;
   }
 
-  private static boolean hasOwnRules(Client client) {
+  private static boolean hasLoginRules(Client client) {
     return client.grant().rules() != null;
   }
 
   /// Returns the explanation for a decision that no rule made.
-  private static String unruled(Rules.Decision decision, Rules rules, String action) {
+  private static String describeNoRule(Rules.Decision decision, Rules rules, String action) {
     return decision.allowed()
         ? "there are no rules%s, so everybody may %s"
             .formatted(rules.rules().isEmpty() ? "" : " for this action", action)
@@ -244,13 +248,13 @@ public final class Explainer {
   }
 
   /// Returns the rule as JSON, in the format of the API.
-  private static String written(io.relais.api.Rule rule) {
+  private static String toJson(io.relais.api.Rule rule) {
     ObjectNode node = Json.MAPPER.valueToTree(rule);
     node.removeNulls();
     return node.toString();
   }
 
-  private static String why(
+  private static String describeDecision(
       Rules.Decision decision, Rules rules, boolean isFromLogin, String noRuleReason) {
     List<Rule> all = rules.rules();
     String originSuffix = isFromLogin ? " from the client's login" : "";
@@ -260,7 +264,7 @@ public final class Explainer {
               decision.index() + 1,
               all.size(),
               isFromLogin ? " rules" + originSuffix : "",
-              written(AccessRules.toApi(all.get(decision.index()))));
+              toJson(AccessRules.toApi(all.get(decision.index()))));
     }
     return isFromLogin
         ? "none of the %d rules%s matches, so this is denied".formatted(all.size(), originSuffix)
@@ -320,8 +324,8 @@ public final class Explainer {
     topic = written;
     Rules rules = rules(client);
     Rules.Decision decision = rules.onPublish(client, topic, qos, retain);
-    String noRuleReason = unruled(decision, rules, "publish");
-    if (!isAllowed(decision, hasOwnRules(client), rules, noRuleReason, steps)
+    String noRuleReason = describeNoRule(decision, rules, "publish");
+    if (!isAllowed(decision, hasLoginRules(client), rules, noRuleReason, steps)
         || !policiesAllow(
             steps,
             (policy, later) ->
@@ -504,14 +508,14 @@ public final class Explainer {
     String noRuleReason =
         Rules.isOfTheBroker(filter.filter())
             ? "no rule matches, so only clients on this machine may read $SYS and $events"
-            : unruled(decision, rules, "subscribe");
+            : describeNoRule(decision, rules, "subscribe");
     if (broker.access().narrowsFilters() && Rules.narrows(rules, client, filter)) {
       steps.add(
           new Step(
               "authorization",
               "allowed",
               "no rule allows all topics of this filter, so Relais checks each message (authorization.wide-filters: narrow)"));
-    } else if (!isAllowed(decision, hasOwnRules(client), rules, noRuleReason, steps)) {
+    } else if (!isAllowed(decision, hasLoginRules(client), rules, noRuleReason, steps)) {
       return new Explanation("denied", steps);
     }
     String plain = filter.filter();
@@ -585,17 +589,22 @@ public final class Explainer {
                   + " allow-anonymous: true"));
       return new Explanation("denied", steps);
     }
-    if (!isLetIn(listener, username, isLocal, steps)) {
+    if (!mayLogIn(listener, username, isLocal, steps)) {
       return new Explanation("denied", steps);
     }
     String given = request.clientId();
     boolean isGenerated = given == null || given.isEmpty();
     if (isGenerated) {
-      steps.add(new Step("client-id", "assumed", "the broker generates one, like " + MADE_UP));
+      steps.add(
+          new Step("client-id", "assumed", "the broker generates one, like " + SAMPLE_CLIENT_ID));
     }
     Client client =
         placed(
-            identity(isGenerated ? MADE_UP : given, username, address(request.address()), listener),
+            identity(
+                isGenerated ? SAMPLE_CLIENT_ID : given,
+                username,
+                address(request.address()),
+                listener),
             request.username(),
             steps);
     if (client == null) {
@@ -607,8 +616,8 @@ public final class Explainer {
       return new Explanation("denied", steps);
     }
     Rules rules = authorization.rules();
-    Rules.Decision decision = rules.onConnect(withGroupsTold(client, steps));
-    String noRuleReason = unruled(decision, rules, "connect with any client ID");
+    Rules.Decision decision = rules.onConnect(reportGroups(client, steps));
+    String noRuleReason = describeNoRule(decision, rules, "connect with any client ID");
     boolean allowed =
         isAllowed(decision, false, rules, noRuleReason, steps)
             && policiesAllow(steps, (policy, later) -> policy.mayConnect(client, later));
@@ -616,10 +625,10 @@ public final class Explainer {
   }
 
   /// @param username the user name, or null if the client sends none or Relais ignores it
-  private boolean isLetIn(
+  private boolean mayLogIn(
       Listener listener, @Nullable String username, boolean isLocal, List<Step> steps) {
     if (username == null) {
-      return isLetInWithoutName(listener, isLocal, steps);
+      return mayLogInAnonymously(listener, isLocal, steps);
     }
     List<AuthenticationSource> sources = sources(listener);
     boolean known =
@@ -655,7 +664,7 @@ public final class Explainer {
     return sources(listener).stream().anyMatch(AuthenticationSource::isConfigured);
   }
 
-  private boolean isLetInWithoutName(Listener listener, boolean isLocal, List<Step> steps) {
+  private boolean mayLogInAnonymously(Listener listener, boolean isLocal, List<Step> steps) {
     String reason =
         hasUsers(listener)
             ? "the client sends no user name"

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: any thread that may block. Limits: at most [#REPORTED_MAX] results. A search reads all
 /// filters.
 public record NearMisses(Administration broker) {
-  public static final int TOLD_MAX = 5;
+  public static final int REPORTED_MAX = 5;
 
   private enum Mistake {
     CASE("in letter case"),
@@ -47,7 +47,7 @@ public record NearMisses(Administration broker) {
           String filter = Subscriptions.plain(text);
           return Topics.matches(without(ALL, filter), corrected) && !Topics.matches(filter, topic);
         };
-    return BrokerAnswers.await(broker.subscriptions().filters(isNear, null, TOLD_MAX))
+    return BrokerAnswers.await(broker.subscriptions().filters(isNear, null, REPORTED_MAX))
         .items()
         .stream()
         .map(FilterState::filter)
@@ -75,7 +75,7 @@ public record NearMisses(Administration broker) {
     List<String> found = new ArrayList<>();
     for (DeviceFacts device : BrokerAnswers.await(broker.devices().remembered())) {
       for (DeviceFacts.Value value : device.values()) {
-        String description = found.size() < TOLD_MAX ? difference(filter, value.topic()) : null;
+        String description = found.size() < REPORTED_MAX ? difference(filter, value.topic()) : null;
         if (description != null) {
           found.add(
               "'%s' publishes to '%s', which differs %s"

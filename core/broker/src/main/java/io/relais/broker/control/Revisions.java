@@ -27,10 +27,10 @@ public final class Revisions {
   public static final int VALUES_BYTES_MAX = 1 << 20;
   private static final int CHANGES_MAX = 500;
 
-  private final DocumentCollection<ConfigurationRevision> shelf;
+  private final DocumentCollection<ConfigurationRevision> revisions;
 
   public Revisions(DocumentCollection<ConfigurationRevision> revisions) {
-    this.shelf = revisions;
+    this.revisions = revisions;
   }
 
   /// The newest revision in the collection; null if there is none.
@@ -46,24 +46,24 @@ public final class Revisions {
   }
 
   public boolean hasNewerThan(long number) {
-    return shelf.ids().higher(id(number)) != null;
+    return revisions.ids().higher(id(number)) != null;
   }
 
   public NavigableSet<String> newestFirst() {
-    return shelf.ids().descendingSet();
+    return revisions.ids().descendingSet();
   }
 
   public @Nullable ConfigurationRevision get(String id) {
-    return shelf.get(id);
+    return revisions.get(id);
   }
 
   public @Nullable ConfigurationRevision get(long number) {
-    return shelf.get(id(number));
+    return revisions.get(id(number));
   }
 
   public @Nullable ConfigurationRevision newest() {
     NavigableSet<String> ids = newestFirst();
-    return ids.isEmpty() ? null : shelf.get(ids.first());
+    return ids.isEmpty() ? null : revisions.get(ids.first());
   }
 
   /// The current values.
@@ -94,7 +94,7 @@ public final class Revisions {
   public void add(ConfigurationRevision revision, List<Command> alongside, DocumentStore store) {
     boolean isAdded;
     if (alongside.isEmpty()) {
-      isAdded = shelf.create(id(revision.number()), revision);
+      isAdded = revisions.create(id(revision.number()), revision);
     } else {
       List<Command> all = new ArrayList<>(alongside);
       all.add(creation(revision));
@@ -110,10 +110,10 @@ public final class Revisions {
   /// Returns the command that stores a new revision. The caller must submit the command and then
   /// call [#trim].
   public Command creation(ConfigurationRevision revision) {
-    return shelf.creation(id(revision.number()), revision);
+    return revisions.creation(id(revision.number()), revision);
   }
 
   public void trim() {
-    shelf.dropOldest(KEPT_MAX);
+    revisions.dropOldest(KEPT_MAX);
   }
 }

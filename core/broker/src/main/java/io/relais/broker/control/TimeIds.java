@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Owner: any thread.
 public final class TimeIds {
   private final String format;
-  private final String end;
+  private final String suffix;
   private final AtomicLong last = new AtomicLong();
 
   /// @param format the format string for the time in microseconds. It must give all IDs the same
@@ -20,13 +20,13 @@ public final class TimeIds {
 
   public TimeIds(String format, String suffix) {
     this.format = format;
-    this.end = suffix;
+    this.suffix = suffix;
   }
 
   public String next(long nowMillis) {
     return format.formatted(
             last.accumulateAndGet(
                 nowMillis * 1_000, (previous, now) -> Math.max(previous + 1, now)))
-        + end;
+        + suffix;
   }
 }

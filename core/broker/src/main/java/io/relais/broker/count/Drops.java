@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// costs one read. Limits: for each reason, [#RECORDS_PER_SECOND] records per second, of which the
 /// latest [#KEPT] are kept.
 public final class Drops {
-  static final int EACH_SECOND = 10;
+  static final int RECORDS_PER_SECOND = 10;
   static final int KEPT = 256;
 
   private static final Counter[] REASONS =
@@ -40,7 +40,7 @@ public final class Drops {
         long before = secondAndCount.get();
         boolean same = before >>> COUNT_BITS == second;
         long count = same ? before & COUNT_MASK : 0;
-        if (count >= EACH_SECOND) {
+        if (count >= RECORDS_PER_SECOND) {
           return false;
         }
         if (secondAndCount.compareAndSet(before, (second << COUNT_BITS) | (count + 1))) {
@@ -56,9 +56,9 @@ public final class Drops {
 
   private final Ring[] rings = new Ring[REASONS.length];
   private final AtomicLong numbers = new AtomicLong();
-  private volatile Consumer<Drop> told = drop -> {};
+  private volatile Consumer<Drop> sampleListener = drop -> {};
 
-  private volatile @Nullable Consumer<Drop> toldAll;
+  private volatile @Nullable Consumer<Drop> allDropsListener;
 
   public Drops() {
     Arrays.setAll(rings, i -> new Ring());
@@ -66,14 +66,14 @@ public final class Drops {
 
   /// @param listener receives each sampled drop on the thread that dropped the message, so it must
   ///   not block
-  public void tell(Consumer<Drop> listener) {
-    told = listener;
+  public void setSampleListener(Consumer<Drop> listener) {
+    sampleListener = listener;
   }
 
   /// Like [#setSampleListener], but the listener receives all drops. Their records have the number
   /// 0.
-  public void tellAll(Consumer<Drop> listener) {
-    toldAll = listener;
+  public void setAllDropsListener(Consumer<Drop> listener) {
+    allDropsListener = listener;
   }
 
   public void note(
@@ -84,7 +84,7 @@ public final class Drops {
       @Nullable String publisher,
       int qos,
       int payloadBytes) {
-    Consumer<Drop> all = toldAll;
+    Consumer<Drop> all = allDropsListener;
     if (all != null) {
       all.accept(new Drop(0, nowMillis, reason, topic, clientId, publisher, qos, payloadBytes));
     }
@@ -103,7 +103,7 @@ public final class Drops {
             qos,
             payloadBytes);
     ring.add(drop.shortened());
-    told.accept(drop);
+    sampleListener.accept(drop);
   }
 
   /// Returns the sampled drops, newest first.

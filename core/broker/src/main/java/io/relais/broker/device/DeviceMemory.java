@@ -20,10 +20,10 @@ public final class DeviceMemory {
   private static final String UNNAMED = "(no client ID)";
 
   static final int PAYLOAD_BYTES_MAX = 512;
-  static final int VALUES_EACH_SECOND = 250;
+  static final int VALUES_PER_SECOND = 250;
   private static final int DETAIL_CHARS_MAX = 512;
-  private static final int REFUSALS_EACH_SECOND = 50;
-  private static final long TABLE_BYTES_OF_NODE_MAX = 8 << 20;
+  private static final int REFUSALS_PER_SECOND = 50;
+  private static final long NODE_TABLE_BYTES_MAX = 8 << 20;
 
   /// Samples are added to the tables in batches of this size. Adding a sample touches a lot of
   /// memory, which is cheaper in a batch.
@@ -38,11 +38,11 @@ public final class DeviceMemory {
   private final FairTable anonymousVisits;
   private final FairTable anonymousMessages;
   private final List<FairTable> tables;
-  private int valuesLeft = VALUES_EACH_SECOND;
-  private int refusalsLeft = REFUSALS_EACH_SECOND;
+  private int valuesLeft = VALUES_PER_SECOND;
+  private int refusalsLeft = REFUSALS_PER_SECOND;
 
   public DeviceMemory(long heapBytes, int loops) {
-    long bytes = Math.min(heapBytes / 160, TABLE_BYTES_OF_NODE_MAX) / loops;
+    long bytes = Math.min(heapBytes / 160, NODE_TABLE_BYTES_MAX) / loops;
     refusedLogins = new FairTable(bytes);
     userVisits = new FairTable(bytes);
     userMessages = new FairTable(bytes);
@@ -52,8 +52,8 @@ public final class DeviceMemory {
   }
 
   public void onSecond() {
-    valuesLeft = VALUES_EACH_SECOND;
-    refusalsLeft = REFUSALS_EACH_SECOND;
+    valuesLeft = VALUES_PER_SECOND;
+    refusalsLeft = REFUSALS_PER_SECOND;
   }
 
   /// Records a refused login. The user name is not kept, because it may be a token, or a password
@@ -70,7 +70,7 @@ public final class DeviceMemory {
   /// @param isQuiet whether the client rarely publishes. Half of the samples are reserved for quiet
   ///   clients
   public boolean wantsValue(boolean isQuiet) {
-    return valuesLeft > (isQuiet ? 0 : VALUES_EACH_SECOND / 2);
+    return valuesLeft > (isQuiet ? 0 : VALUES_PER_SECOND / 2);
   }
 
   /// @param array the array that contains the payload

@@ -9,7 +9,7 @@ public final class Traffic {
 
   /// The maximum number of samples per period, so that a flooding client leaves samples for other
   /// clients.
-  private static final int SAMPLES_OF_PERIOD = 50;
+  private static final int SAMPLES_PER_PERIOD = 50;
 
   private long endsMillis;
   private long bytes;
@@ -39,11 +39,11 @@ public final class Traffic {
 
   /// Whether the latest message may be sampled.
   public boolean isSample() {
-    return messages <= SAMPLES_OF_PERIOD;
+    return messages <= SAMPLES_PER_PERIOD;
   }
 
   public boolean isQuiet() {
-    return messagesBefore + messages <= SAMPLES_OF_PERIOD / 2;
+    return messagesBefore + messages <= SAMPLES_PER_PERIOD / 2;
   }
 
   /// Records that a message was not sampled.

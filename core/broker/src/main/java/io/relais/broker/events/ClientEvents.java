@@ -69,13 +69,13 @@ public final class ClientEvents {
   }
 
   /// Turns events on or off. May be called from any thread.
-  void turn(boolean enabled) {
+  void setEnabled(boolean enabled) {
     on = enabled;
   }
 
   public void observe(ClientObserver newObserver) {
     observer = newObserver;
-    drops.tellAll(newObserver::onDropped);
+    drops.setAllDropsListener(newObserver::onDropped);
   }
 
   Client attached(Client client, Packet.Connect connect) {
@@ -85,29 +85,29 @@ public final class ClientEvents {
         : client.withAttachment(currentObserver.attach(connect));
   }
 
-  private void tell(Consumer<ClientObserver> notification) {
+  private void notifyObserver(Consumer<ClientObserver> notification) {
     Optional.ofNullable(observer).ifPresent(notification);
   }
 
   void connected(Loop loop, Client client) {
-    tell(target -> target.onConnected(client));
+    notifyObserver(target -> target.onConnected(client));
     announce(CONNECTED, loop, client, (json, view) -> json);
   }
 
   /// @param reason the reason code, or null if the connection was lost
   void disconnected(Loop loop, Client client, @Nullable ReasonCode reason) {
-    tell(target -> target.onDisconnected(client, word(reason)));
+    notifyObserver(target -> target.onDisconnected(client, reasonName(reason)));
     announce(
         DISCONNECTED,
         loop,
         client,
-        (json, view) -> text(json.append(",\"reason\":"), word(reason)));
+        (json, view) -> text(json.append(",\"reason\":"), reasonName(reason)));
   }
 
   /// Returns the name that events use for a disconnect reason.
   ///
   /// @param reason the reason code, or null if the connection was lost
-  public static String word(@Nullable ReasonCode reason) {
+  public static String reasonName(@Nullable ReasonCode reason) {
     return switch (reason) {
       case null -> "connection-lost";
       case SUCCESS, DISCONNECT_WITH_WILL -> "client-disconnected";
@@ -116,12 +116,13 @@ public final class ClientEvents {
   }
 
   public void subscribed(Loop loop, Client client, StoredSubscription subscription) {
-    tell(target -> target.onSubscribed(client, subscription.filter().text(), subscription.qos()));
+    notifyObserver(
+        target -> target.onSubscribed(client, subscription.filter().text(), subscription.qos()));
     announce(SUBSCRIBED, loop, client, (json, view) -> add(subscription, json, view));
   }
 
   public void unsubscribed(Loop loop, Client client, StoredSubscription subscription) {
-    tell(target -> target.onUnsubscribed(client, subscription.filter().text()));
+    notifyObserver(target -> target.onUnsubscribed(client, subscription.filter().text()));
     announce(UNSUBSCRIBED, loop, client, (json, view) -> add(subscription, json, view));
   }
 
@@ -160,14 +161,14 @@ public final class ClientEvents {
   }
 
   private boolean isWanted(Loop loop, Topic topic) {
-    return on && isHeard(loop, topic);
+    return on && hasSubscribers(loop, topic);
   }
 
   private Distributor distributor(Loop loop) {
     return distributors.get(loop.index());
   }
 
-  private boolean isHeard(Loop loop, Topic topic) {
+  private boolean hasSubscribers(Loop loop, Topic topic) {
     return distributor(loop).routes().of(topic.name, topic.bytes).hasListeners();
   }
 
@@ -218,7 +219,7 @@ public final class ClientEvents {
   }
 
   private void publish(Drop drop, Loop loop) {
-    if (!isHeard(loop, DROPPED) || loop.isAhead()) {
+    if (!hasSubscribers(loop, DROPPED) || loop.isAhead()) {
       return;
     }
     var json = new StringBuilder(256).append("{\"reason\":");

@@ -40,7 +40,7 @@ public final class ConnectionLog {
     this.on = on;
   }
 
-  void turn(boolean enabled) {
+  void setEnabled(boolean enabled) {
     on = enabled;
   }
 
@@ -73,7 +73,7 @@ public final class ConnectionLog {
     if (!on) {
       return;
     }
-    String event = ClientEvents.word(reason);
+    String event = ClientEvents.reasonName(reason);
     String description =
         switch (reason) {
           case null -> "closed its connection";

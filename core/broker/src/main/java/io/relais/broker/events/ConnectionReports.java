@@ -31,9 +31,9 @@ public final class ConnectionReports {
   /// Applies new settings. May be called from any thread.
   public void change(BrokerSettings settings) {
     flapping.change(settings.flapping());
-    events.turn(settings.mqtt().events());
-    refusals.turn(settings.logsRefusals());
-    log.turn(settings.logsConnections());
+    events.setEnabled(settings.mqtt().events());
+    refusals.setEnabled(settings.logsRefusals());
+    log.setEnabled(settings.logsConnections());
   }
 
   public void onRefused(Peer peer, @Nullable ReasonCode reason, Cause cause) {

@@ -82,7 +82,7 @@ public final class SystemTopics {
   /// Changes the update interval. May be called from any thread.
   ///
   /// @param seconds the new interval. With 0, updates stop and new subscribers get no values
-  public void each(int seconds) {
+  public void setInterval(int seconds) {
     Loop loop = distributor.loop();
     loop.eventLoop()
         .execute(

@@ -30,7 +30,7 @@ public final class AppliedMessages {
   private final Distributor distributor;
   private final LoopBackpressure inflow;
   private List<Consumer<Distributor>> sends = new ArrayList<>();
-  private Map<Loop, List<Runnable>> afterwards = new HashMap<>();
+  private Map<Loop, List<Runnable>> pendingCallbacks = new HashMap<>();
   private List<EarlyRetained.Applied> retained = new ArrayList<>();
   // retained messages that are applied but not yet delivered
   private final AtomicInteger lateRetained = new AtomicInteger();
@@ -71,7 +71,7 @@ public final class AppliedMessages {
             outcome -> {
               if (isNew(outcome)) {
                 add(command.message(), send);
-                afterwards.computeIfAbsent(loop, unused -> new ArrayList<>()).add(countDown);
+                pendingCallbacks.computeIfAbsent(loop, unused -> new ArrayList<>()).add(countDown);
               }
             },
             outcome -> {
@@ -148,12 +148,12 @@ public final class AppliedMessages {
       return;
     }
     List<Consumer<Distributor>> batch = sends;
-    Map<Loop, List<Runnable>> callbacks = afterwards;
+    Map<Loop, List<Runnable>> callbacks = pendingCallbacks;
     List<EarlyRetained.Applied> values = retained;
     inflow.execute(distributor.loop(), bytes, () -> send(batch, values, callbacks));
     retained = new ArrayList<>();
     sends = new ArrayList<>();
-    afterwards = new HashMap<>();
+    pendingCallbacks = new HashMap<>();
     bytes = 0;
   }
 

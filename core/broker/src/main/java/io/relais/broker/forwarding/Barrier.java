@@ -40,7 +40,7 @@ public final class Barrier {
   private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /// The lease duration as measured by the granting node. It is longer to allow for clock drift.
-  static final long PROMISE_NANOS = TimeUnit.MILLISECONDS.toNanos(550);
+  static final long GRANT_NANOS = TimeUnit.MILLISECONDS.toNanos(550);
 
   static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -94,7 +94,7 @@ public final class Barrier {
   private static final class Request {
     final long stamp;
     final Frame kind;
-    final Runnable then;
+    final Runnable onDone;
     final List<Other> missing = new ArrayList<>(2);
     long position; // the log position that this node must apply before the request completes
     long progressNanos; // time of the request, or of its latest response
@@ -102,7 +102,7 @@ public final class Barrier {
     Request(long stamp, Frame kind, Runnable onDone) {
       this.stamp = stamp;
       this.kind = kind;
-      this.then = onDone;
+      this.onDone = onDone;
       this.progressNanos = stamp;
     }
 
@@ -169,21 +169,21 @@ public final class Barrier {
       subscribedHere = applied;
     }
     var request = new Request(stamp(), Frame.ANNOUNCE, onDone);
-    ask(request, announcement(request.stamp));
+    sendRequest(request, announcement(request.stamp));
   }
 
   /// Runs `onDone` once this node has received everything that clients have sent to other nodes so
   /// far.
   synchronized void catchUp(Runnable onDone) {
     var request = new Request(stamp(), Frame.CATCH_UP, onDone);
-    ask(request, Frame.CATCH_UP.begin().u8(request.stamp).copy());
+    sendRequest(request, Frame.CATCH_UP.begin().u8(request.stamp).copy());
   }
 
   /// Runs `onDone` once any older connection of the client on another node has released its
   /// session.
   synchronized void takeOver(String clientId, Runnable onDone) {
     var request = new Request(stamp(), Frame.TAKE_OVER, onDone);
-    ask(request, Frame.TAKE_OVER.begin().u8(request.stamp).sized(clientId).copy());
+    sendRequest(request, Frame.TAKE_OVER.begin().u8(request.stamp).sized(clientId).copy());
   }
 
   private long stamp() {
@@ -195,7 +195,7 @@ public final class Barrier {
     return Frame.ANNOUNCE.begin().u8(stamp).u8(subscribedHere).copy();
   }
 
-  private void ask(Request request, byte[] frame) {
+  private void sendRequest(Request request, byte[] frame) {
     bus.nodes().forEach(this::other);
     for (Other other : others.values()) {
       if (waitsFor(request, other)) {
@@ -212,7 +212,7 @@ public final class Barrier {
   /// Returns the entry for another node, and creates it if necessary. A new entry assumes that this
   /// node's previous process granted a lease just before the restart.
   private Other other(String name) {
-    return others.computeIfAbsent(name, absent -> new Other(name, TIMEOUT_NANOS - PROMISE_NANOS));
+    return others.computeIfAbsent(name, absent -> new Other(name, TIMEOUT_NANOS - GRANT_NANOS));
   }
 
   /// Whether a request must wait for a node. A healthy node renews its lease before it expires. A
@@ -221,7 +221,7 @@ public final class Barrier {
     long silentNanos = now() - other.answeredNanos;
     return other.link != null
         ? silentNanos < TIMEOUT_NANOS
-        : request.kind == Frame.ANNOUNCE && silentNanos < PROMISE_NANOS;
+        : request.kind == Frame.ANNOUNCE && silentNanos < GRANT_NANOS;
   }
 
   private void send(Other other, byte[] frame) {
@@ -277,7 +277,7 @@ public final class Barrier {
 
   private void finish(Request request) {
     requests.remove(request.stamp);
-    request.then.run();
+    request.onDone.run();
   }
 
   /// Called when this node has applied all commands up to a position, and has passed their messages
@@ -318,7 +318,7 @@ public final class Barrier {
             other ->
                 other.link == null
                     && !members.contains(other.name)
-                    && now() - other.answeredNanos > PROMISE_NANOS);
+                    && now() - other.answeredNanos > GRANT_NANOS);
     if (isLeaseUsed
         || knowsAllUntilNanos - now() < LEASE_NANOS / 2
         || now() - renewedNanos > LEASE_NANOS / 2) {

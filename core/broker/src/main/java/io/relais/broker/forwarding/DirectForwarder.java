@@ -55,7 +55,7 @@ public final class DirectForwarder {
     boolean isOverdue() {
       boolean mayAnswer = missing.values().stream().anyMatch(RemoteSubscriber::confirms);
       return System.nanoTime() - sentNanos
-          > (mayAnswer ? Barrier.TIMEOUT_NANOS : Barrier.PROMISE_NANOS);
+          > (mayAnswer ? Barrier.TIMEOUT_NANOS : Barrier.GRANT_NANOS);
     }
 
     boolean isConfirmedBy(RemoteSubscriber[] nodes) {

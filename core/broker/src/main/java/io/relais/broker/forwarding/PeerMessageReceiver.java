@@ -82,7 +82,7 @@ final class PeerMessageReceiver {
     var reader = new ByteReader(frame, 1);
     int loop = reader.variableInt();
     long turn = reader.u8();
-    if (!from.takes(loop, turn, reader.u8(), barrier.isRecent(stamp))) {
+    if (!from.accepts(loop, turn, reader.u8(), barrier.isRecent(stamp))) {
       return;
     }
     to.loop().updateTime();

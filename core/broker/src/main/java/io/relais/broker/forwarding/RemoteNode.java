@@ -44,7 +44,7 @@ public final class RemoteNode implements RemoteSubscriber {
   private volatile long applied; // the position in the node's last response
   private volatile boolean confirms;
   // the last accepted turn of each remote loop; first loop only
-  private final Map<Integer, Long> taken = new HashMap<>();
+  private final Map<Integer, Long> acceptedTurns = new HashMap<>();
   private final Bus bus;
   private final Batch[] batches;
 
@@ -88,10 +88,11 @@ public final class RemoteNode implements RemoteSubscriber {
   ///
   /// @param previous the turn that must already have been delivered, or 0 if there is none
   /// @param isRecent whether the frame is too recent to have timed out on the sender
-  boolean takes(int loop, long turn, long previous, boolean isRecent) {
-    boolean isAccepted = isRecent && (previous == 0 || previous == taken.getOrDefault(loop, 0L));
+  boolean accepts(int loop, long turn, long previous, boolean isRecent) {
+    boolean isAccepted =
+        isRecent && (previous == 0 || previous == acceptedTurns.getOrDefault(loop, 0L));
     if (isAccepted) {
-      taken.put(loop, turn);
+      acceptedTurns.put(loop, turn);
     }
     return isAccepted;
   }

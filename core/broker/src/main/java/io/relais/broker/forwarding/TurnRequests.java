@@ -54,7 +54,7 @@ final class TurnRequests {
   }
 
   private void ask() {
-    taken(takeOvers).run();
+    drain(takeOvers).run();
     ask(announcing, all -> barrier.announce(isDurable, () -> loop.eventLoop().execute(all)));
     ask(catchingUp, all -> barrier.catchUp(() -> loop.afterAllTurns(all)));
     isDurable = false;
@@ -62,12 +62,12 @@ final class TurnRequests {
 
   private static void ask(List<Runnable> waiting, Consumer<Runnable> request) {
     if (!waiting.isEmpty()) {
-      request.accept(taken(waiting));
+      request.accept(drain(waiting));
     }
   }
 
   /// Empties the list and returns one task that runs all the removed tasks.
-  private static Runnable taken(List<Runnable> waiting) {
+  private static Runnable drain(List<Runnable> waiting) {
     List<Runnable> all = List.copyOf(waiting);
     waiting.clear();
     return () -> {

@@ -55,7 +55,8 @@ public final class Inbound {
   private final PublishedTopics topics;
   private final PublishAcks acks;
 
-  private @Nullable AckLevel asked; // the acknowledgement level that the current PUBLISH requested
+  // the acknowledgement level that the current PUBLISH requested
+  private @Nullable AckLevel requestedLevel;
   // the last authorized route; the next two fields hold the authorized QoS and retain flag
   private @Nullable Route allowed;
   private int allowedQos;
@@ -164,10 +165,10 @@ public final class Inbound {
     }
     int qos = view.qos();
     int packetId = view.packetId();
-    asked = qos == 0 ? null : AckLevel.asked(view);
+    requestedLevel = qos == 0 ? null : AckLevel.asked(view);
     if (qos == 2 && acks.isOpen(packetId)) {
       if (view.dup() || !connection.isOfBridge()) {
-        acks.repeat(packetId, asked);
+        acks.repeat(packetId, requestedLevel);
         return;
       }
       acks.forget(packetId); // the other broker has lost its session, so this is a new message
@@ -185,7 +186,7 @@ public final class Inbound {
     if (tenant != null) {
       onFromTenant(tenant, view, delivery);
     }
-    act(authorize(delivery, route, packetId), delivery, route, packetId);
+    applyVerdict(authorize(delivery, route, packetId), delivery, route, packetId);
     delivery.end();
   }
 
@@ -301,10 +302,10 @@ public final class Inbound {
     if (policy.isOpen() || route == allowed && qos == allowedQos && retain == allowedRetain) {
       return Policy.Verdict.ALLOW;
     }
-    return ask(policy, delivery, route, packetId);
+    return checkPolicy(policy, delivery, route, packetId);
   }
 
-  private Policy.Verdict ask(Policy policy, Delivery delivery, Route route, int packetId) {
+  private Policy.Verdict checkPolicy(Policy policy, Delivery delivery, Route route, int packetId) {
     Message[] copy = {null};
     int version = session.policyVersion();
     Policy.Verdict verdict =
@@ -357,7 +358,7 @@ public final class Inbound {
     // Clients may have subscribed meanwhile.
     Route current =
         distributor.router().isValid(route) ? route : distributor.router().renewed(route);
-    boolean waits = act(currentVerdict, delivery, current, packetId);
+    boolean waits = applyVerdict(currentVerdict, delivery, current, packetId);
     delivery.end();
     if (!waits) {
       connection.resume(PauseReason.POLICY);
@@ -365,14 +366,15 @@ public final class Inbound {
   }
 
   /// @return whether the message waits for a policy or an interceptor
-  private boolean act(Policy.Verdict verdict, Delivery delivery, Route route, int packetId) {
+  private boolean applyVerdict(
+      Policy.Verdict verdict, Delivery delivery, Route route, int packetId) {
     switch (verdict) {
       case ALLOW -> {
         if (interception != null && route.refusal() == null && interception.wants(route.topic())) {
           intercept(interception, delivery.message(), packetId);
           return true;
         }
-        return publishOrAsk(delivery, route, packetId);
+        return publishOrCheckRetain(delivery, route, packetId);
       }
       case FAILED -> onUndecided(route.topic(), delivery.qos(), ConnectionControl.POLICY_FAILED);
       case DENY -> {
@@ -405,7 +407,7 @@ public final class Inbound {
         Delivery delivery = distributor.delivery();
         delivery.begin(message, loop.nowMillis());
         Route route = distributor.routes().of(message.topic(), message.topicBytes());
-        boolean waits = publishOrAsk(delivery, route, packetId);
+        boolean waits = publishOrCheckRetain(delivery, route, packetId);
         delivery.end();
         if (waits) {
           return;
@@ -424,7 +426,7 @@ public final class Inbound {
   /// A `MessageCopier` retains its copy only if the publisher could have retained the original.
   ///
   /// @return whether the message waits for the verdict on retaining
-  private boolean publishOrAsk(Delivery delivery, Route route, int packetId) {
+  private boolean publishOrCheckRetain(Delivery delivery, Route route, int packetId) {
     mayRetain = true;
     if (route.copier() == null || delivery.retain() || session.policy().isOpen()) {
       publish(delivery, route, packetId);
@@ -494,7 +496,7 @@ public final class Inbound {
     }
     observer().onAllowed(delivery, route, packetId, mayRetain);
     if (route.refusal() != null) {
-      refuse(delivery.qos(), packetId, route.refusal().reason(), route.refusal().why());
+      refuse(delivery.qos(), packetId, route.refusal().reason(), route.refusal().detail());
       return;
     }
 
@@ -548,7 +550,8 @@ public final class Inbound {
     }
     distributor.distribute(route, members, false);
     if (qos > 0) {
-      acks.acknowledge(qos, packetId, acks.successReason(route.isEmpty()), asked, delivery.trace());
+      acks.acknowledge(
+          qos, packetId, acks.successReason(route.isEmpty()), requestedLevel, delivery.trace());
     }
   }
 
@@ -561,8 +564,8 @@ public final class Inbound {
 
   private Owed owe(Delivery delivery, Route route, int packetId, boolean survives) {
     AckLevel configured = route.ackLevel() == null ? connection.ackLevel() : route.ackLevel();
-    AckLevel required = asked == null ? configured : configured.or(asked);
-    return acks.owe(delivery.qos(), packetId, required, asked, survives, delivery.trace());
+    AckLevel required = requestedLevel == null ? configured : configured.or(requestedLevel);
+    return acks.owe(delivery.qos(), packetId, required, requestedLevel, survives, delivery.trace());
   }
 
   private StoreSubmitter submitter() {

@@ -29,7 +29,7 @@ final class PublishAcks {
   /// The pending acknowledgement for a message that was sent to the store.
   ///
   /// @param ticket its position in the [AckRing], or [#NO_TICKET] if it does not wait for the store
-  /// @param asked the level that the client requested, or null
+  /// @param requestedLevel the level that the client requested, or null
   /// @param survives whether the message itself is stored
   /// @param sinceNanos when the client started to wait, or 0 if the wait is not measured
   /// @param trace the message's trace, or null if it is not traced
@@ -37,7 +37,7 @@ final class PublishAcks {
       int qos,
       int packetId,
       long ticket,
-      @Nullable AckLevel asked,
+      @Nullable AckLevel requestedLevel,
       boolean survives,
       long sinceNanos,
       @Nullable MessageTrace trace) {
@@ -49,7 +49,7 @@ final class PublishAcks {
     }
   }
 
-  private record Refusal(long ticket, ReasonCode reason, String why) {}
+  private record Refusal(long ticket, ReasonCode reason, String detail) {}
 
   private final SessionStatus session;
   private final int receiveMaximum;
@@ -198,14 +198,14 @@ final class PublishAcks {
     if (ahead >= receiveMaximum) {
       connection.pause(PauseReason.ACKS);
     }
-    acknowledge(owed.qos(), owed.packetId(), reason, owed.asked(), owed.trace());
+    acknowledge(owed.qos(), owed.packetId(), reason, owed.requestedLevel(), owed.trace());
   }
 
   /// Called when the store has responded for a message that was already acknowledged.
   void onCaughtUp() {
     ahead--;
     if (session.isOpen()) {
-      readOn();
+      resumeIfBelowLimit();
     }
   }
 
@@ -237,14 +237,14 @@ final class PublishAcks {
     Refusal due = refusal;
     if (due != null && waiting.isFirst(due.ticket)) {
       refusal = null;
-      connection.closeRefused(due.reason, due.why);
+      connection.closeRefused(due.reason, due.detail);
       return;
     }
     if (undecided != null && waiting.isEmpty()) {
       connection.closeUndecided(undecided);
       return;
     }
-    readOn();
+    resumeIfBelowLimit();
     connection.endIfHandled();
   }
 
@@ -258,7 +258,7 @@ final class PublishAcks {
     sendAcks();
   }
 
-  private void readOn() {
+  private void resumeIfBelowLimit() {
     int resumeThreshold = receiveMaximum / 2 + 1;
     if (waiting.size() < resumeThreshold && ahead < resumeThreshold) {
       connection.resume(PauseReason.ACKS);

@@ -63,7 +63,7 @@ final class PublishObserver {
   void onAllowed(Delivery message, Route route, int packetId, boolean mayRetain) {
     message.follow(tracing.begin(session, message, route, packetId));
     if (route.refusal() != null) {
-      onRefused(route.topic(), route.refusal().reason(), route.refusal().why());
+      onRefused(route.topic(), route.refusal().reason(), route.refusal().detail());
       return;
     }
     if (traffic.isSample() && devices.wantsValue(traffic.isQuiet())) {
@@ -96,7 +96,10 @@ final class PublishObserver {
 
   void onDenied(Delivery message, Route route, int packetId) {
     tracing.denied(session, message, route, packetId);
-    show(route.topic(), ReasonCode.NOT_AUTHORIZED, () -> PublishTracing.why(session, message));
+    show(
+        route.topic(),
+        ReasonCode.NOT_AUTHORIZED,
+        () -> PublishTracing.explainAuthorization(session, message));
   }
 
   /// @param route null if the topic is unknown
@@ -122,7 +125,7 @@ final class PublishObserver {
     connection.trace().refusedMessage(topic, detail);
     if (isSample) {
       devices.onRefusedMessage(
-          session.client(), loop.nowMillis(), topic, ClientEvents.word(reason), detail);
+          session.client(), loop.nowMillis(), topic, ClientEvents.reasonName(reason), detail);
     }
   }
 

@@ -224,7 +224,7 @@ final class StoreSubmitter {
   /// Returns the properties that report which acknowledgement level was reached, if the client
   /// requested a level.
   private Properties level(Owed owed, Outcome.Appended appended) {
-    if (owed.asked() == null) {
+    if (owed.requestedLevel() == null) {
       return Properties.NONE;
     }
     boolean survives = owed.survives() || appended.matched() > 0;

@@ -46,7 +46,7 @@ final class BoringSsl {
   private static final byte[] SHARED_CONTEXT_ID = "netty".getBytes(StandardCharsets.US_ASCII);
 
   /// The TLS 1.3 cipher suites, which BoringSSL always offers.
-  private static final List<String> SUITES_OF_TLS_13 =
+  private static final List<String> TLS_13_SUITES =
       List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256");
 
   private final Identity identity;
@@ -73,7 +73,7 @@ final class BoringSsl {
         rotateTicketKeys(now);
       }
       // If no TLS 1.2 cipher suite is configured, BoringSSL would offer its default suites.
-      if (settings.versions().contains("TLSv1.2") && !SUITES_OF_TLS_13.containsAll(known)) {
+      if (settings.versions().contains("TLSv1.2") && !TLS_13_SUITES.containsAll(known)) {
         // Enable all configured versions, so that no client can be downgraded to TLS 1.2.
         SslContext tls12Context = context(known, settings.versions());
         engines.add(tls12Context::newHandler);
@@ -91,7 +91,7 @@ final class BoringSsl {
     if (settings.clientCertificate() != ClientCertificate.NONE) {
       return "BoringSSL may refuse some client certificates";
     }
-    if (!suites.containsAll(SUITES_OF_TLS_13)) {
+    if (!suites.containsAll(TLS_13_SUITES)) {
       return "BoringSSL cannot disable TLS 1.3 cipher suites";
     }
     if (!List.of("RSA", "EC").contains(identity.key().getAlgorithm())) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// the client has sent, because that may be a password.
 ///
 /// @param clientId the client ID, or null if it is unknown
-public record Cause(String why, String advice, @Nullable String clientId) {
+public record Cause(String reason, String advice, @Nullable String clientId) {
   static final Cause FULL = new Cause("the listener is full", "Raise its max-connections.");
   static final Cause TOO_FAST =
       new Cause(
@@ -72,7 +72,7 @@ public record Cause(String why, String advice, @Nullable String clientId) {
 
   /// Returns the reason and the advice as one string.
   public String text() {
-    return why + ". " + advice;
+    return reason + ". " + advice;
   }
 
   static @Nullable Cause ofOtherProtocol(Protocol expected, ByteBuf first) {

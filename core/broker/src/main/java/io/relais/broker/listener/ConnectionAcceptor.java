@@ -37,18 +37,18 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
 
   static final int WAITING_MAX = 1_024;
   static final long PAUSE_MILLIS = 500;
-  private static final int FAREWELLS_MAX = 256;
+  private static final int LINGERING_MAX = 256;
 
   /// The current limits. Only the acceptor's loop uses the token bucket.
-  private record Terms(ListenerSettings settings, @Nullable TokenBucket rate) {}
+  private record Limits(ListenerSettings settings, @Nullable TokenBucket rate) {}
 
-  private volatile Terms terms;
+  private volatile Limits limits;
   private final ListenerCounters counters;
   private final Clock clock;
   private final BooleanSupplier isHeld;
   private final Interval errorLog;
   private final AtomicInteger open = new AtomicInteger();
-  private final AtomicInteger farewells = new AtomicInteger();
+  private final AtomicInteger lingering = new AtomicInteger();
   private final AtomicInteger waiting = new AtomicInteger();
   private final List<ChannelHandlerContext> sockets = new CopyOnWriteArrayList<>();
   private final Set<ChannelHandlerContext> pausing = new HashSet<>();
@@ -59,17 +59,17 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
     this.counters = counters;
     this.clock = clock;
     errorLog = new Interval(clock, Duration.ofMinutes(1));
-    this.terms = terms(settings);
+    this.limits = limits(settings);
   }
 
-  private Terms terms(ListenerSettings settings) {
+  private Limits limits(ListenerSettings settings) {
     int perSecond = settings.connectionsPerSecond();
-    return new Terms(settings, perSecond == 0 ? null : TokenBucket.perSecond(clock, perSecond));
+    return new Limits(settings, perSecond == 0 ? null : TokenBucket.perSecond(clock, perSecond));
   }
 
   /// Changes the limits for new connections. May be called from any thread.
   void change(ListenerSettings settings) {
-    terms = terms(settings);
+    limits = limits(settings);
   }
 
   int open() {
@@ -113,7 +113,7 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     Channel accepted = (Channel) message;
     counters.countAccepted();
-    Terms current = terms;
+    Limits current = limits;
     TokenBucket rate = current.rate;
     if (rate != null && !rate.take()) {
       refuse(ctx, accepted, Refusal.RATE);
@@ -130,13 +130,13 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
   private void refuse(ChannelHandlerContext ctx, Channel accepted, Refusal refusal) {
     counters.count(refusal);
     LOG.debug(
-        "listener {}: {} refused: {}", terms.settings.name(), accepted.remoteAddress(), refusal);
-    if (farewells.get() >= FAREWELLS_MAX) {
+        "listener {}: {} refused: {}", limits.settings.name(), accepted.remoteAddress(), refusal);
+    if (lingering.get() >= LINGERING_MAX) {
       accepted.unsafe().closeForcibly();
       return;
     }
-    farewells.incrementAndGet();
-    accepted.closeFuture().addListener(unused -> farewells.decrementAndGet());
+    lingering.incrementAndGet();
+    accepted.closeFuture().addListener(unused -> lingering.decrementAndGet());
     accepted.attr(REFUSED).set(refusal);
     ctx.fireChannelRead(accepted);
   }
@@ -153,10 +153,10 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
             "listener {}: connections have to wait, because the process has reached its limit of"
                 + " open files ({} are open); raise it with `ulimit -n`, or with LimitNOFILE for a"
                 + " service",
-            terms.settings.name(),
+            limits.settings.name(),
             open.get());
       } else {
-        LOG.error("listener {}: cannot accept connections: {}", terms.settings.name(), cause);
+        LOG.error("listener {}: cannot accept connections: {}", limits.settings.name(), cause);
       }
     }
     if (pausing.add(ctx)) {

@@ -45,7 +45,7 @@ final class Handshake implements HeldMemory.Holder {
   private boolean forwarded;
   private boolean relayed;
   private @Nullable String reportedName;
-  private boolean hasOurCertificate;
+  private boolean sentServerCertificate;
 
   /// Whether the connection has been passed to the connection handler or refused.
   private boolean ended;
@@ -155,12 +155,12 @@ final class Handshake implements HeldMemory.Holder {
       return false;
     }
     deadline = startDeadline(settings().handshakeTimeout(), TlsCauses.SLOW);
-    memory.beginAnew(this);
+    memory.restartTimeout(this);
     return hold(settings().transport().strangerBytes());
   }
 
   void onServerHello() {
-    hasOurCertificate = true;
+    sentServerCertificate = true;
   }
 
   void secured(@Nullable X509Certificate clientCertificate) {
@@ -243,7 +243,7 @@ final class Handshake implements HeldMemory.Holder {
   /// Called when the client has disconnected. A cause is logged only if the client was sent the
   /// server certificate, because health checks disconnect before they send anything.
   private void onLeft() {
-    refuse(Refusal.ABANDONED, hasOurCertificate ? TlsCauses.LEFT : null);
+    refuse(Refusal.ABANDONED, sentServerCertificate ? TlsCauses.LEFT : null);
   }
 
   /// @return whether the client speaks another protocol, and was refused
@@ -272,7 +272,7 @@ final class Handshake implements HeldMemory.Holder {
         "listener {}: {} refused: {}",
         settings().name(),
         address,
-        cause == null ? "it has disconnected" : cause.why());
+        cause == null ? "it has disconnected" : cause.reason());
     return true;
   }
 }

@@ -23,7 +23,7 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
   /// Starts a lingering close.
   ///
   /// @param last the last write. The channel's handlers must ignore further input
-  static void say(Channel channel, ChannelFuture last) {
+  static void closeAfter(Channel channel, ChannelFuture last) {
     var close =
         channel.eventLoop().schedule(() -> end(channel), LINGER_MILLIS, TimeUnit.MILLISECONDS);
     channel.closeFuture().addListener(unused -> close.cancel(false));
@@ -52,7 +52,7 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
 
   @Override
   public void handlerAdded(ChannelHandlerContext ctx) {
-    say(ctx.channel(), ctx.newSucceededFuture());
+    closeAfter(ctx.channel(), ctx.newSucceededFuture());
   }
 
   @Override

@@ -75,7 +75,7 @@ public final class Listener implements AutoCloseable {
   private final Map<EventLoop, TlsQueue> tlsQueues = new ConcurrentHashMap<>();
   private final Workers tlsThreads;
   private final @Nullable UnixPath unixPath;
-  private final ConnectionAcceptor entrance;
+  private final ConnectionAcceptor connectionAcceptor;
   private final ServerBootstrap bootstrap;
   private Channel channel; // this field and the next two are guarded by the lock
   private @Nullable Channel onIpv6Loopback;
@@ -158,7 +158,7 @@ public final class Listener implements AutoCloseable {
     this.strangers = strangers;
     this.trustedProxies = AddressRanges.parse(settings.trustedProxies());
     this.origins = OriginRule.of(settings.allowedOrigins());
-    this.entrance = new ConnectionAcceptor(settings, counters, Clock.SYSTEM, isHeld);
+    this.connectionAcceptor = new ConnectionAcceptor(settings, counters, Clock.SYSTEM, isHeld);
     boolean unix = settings.transport() == Transport.UNIX;
     this.unixPath = unix ? new UnixPath(Path.of(settings.bind())) : null;
     this.tls = identity(settings);
@@ -169,7 +169,7 @@ public final class Listener implements AutoCloseable {
         new Workers(
             "relais-tls-",
             Math.clamp(Runtime.getRuntime().availableProcessors() - 1, 1, TLS_THREADS_MAX));
-    bootstrap = bootstrap(acceptor, loops, serverChannels, new Beginning(null));
+    bootstrap = bootstrap(acceptor, loops, serverChannels, new HandshakeInitializer(null));
     this.channel = bound(bootstrap, acceptor);
     this.address = channel.localAddress();
     this.onIpv6Loopback = boundOnIpv6Loopback(bootstrap);
@@ -193,13 +193,13 @@ public final class Listener implements AutoCloseable {
       EventLoopGroup acceptor,
       EventLoopGroup loops,
       ChannelFactory<ServerChannel> serverChannels,
-      Beginning initializer) {
+      HandshakeInitializer initializer) {
     ServerBootstrap server =
         new ServerBootstrap()
             .group(acceptor, loops)
             .channelFactory(serverChannels)
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
-            .handler(entrance)
+            .handler(connectionAcceptor)
             .childHandler(initializer)
             .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
             .childOption(
@@ -311,7 +311,7 @@ public final class Listener implements AutoCloseable {
                 acceptor,
                 bootstrap.config().childGroup(),
                 Sockets.serverChannels(acceptor, settings.transport(), Reach.ANY),
-                new Beginning(relay))
+                new HandshakeInitializer(relay))
             .bind(NetUtil.LOCALHOST4, 0);
     try {
       if (!port.await().isSuccess()) {
@@ -330,10 +330,10 @@ public final class Listener implements AutoCloseable {
   private record Relay(SocketAddress socket, RelayedClient client, CountDownLatch accepted) {}
 
   /// Starts the handshake of accepted connections.
-  private final class Beginning extends ChannelInitializer<Channel> {
+  private final class HandshakeInitializer extends ChannelInitializer<Channel> {
     private final @Nullable Relay relay;
 
-    Beginning(@Nullable Relay relay) {
+    HandshakeInitializer(@Nullable Relay relay) {
       this.relay = relay;
     }
 
@@ -385,7 +385,7 @@ public final class Listener implements AutoCloseable {
           "Listener " + newSettings.name() + " would need another socket");
     }
     settings = newSettings;
-    entrance.change(newSettings);
+    connectionAcceptor.change(newSettings);
   }
 
   /// Sets the node ID with which a web page can check that it has reached this node, see
@@ -405,7 +405,7 @@ public final class Listener implements AutoCloseable {
 
   /// The number of open connections, including handshakes.
   public int connections() {
-    return entrance.open();
+    return connectionAcceptor.open();
   }
 
   ListenerCounters counters() {
@@ -441,7 +441,8 @@ public final class Listener implements AutoCloseable {
   TlsQueue tlsQueue(EventLoop loop) {
     return tlsQueues.computeIfAbsent(
         loop,
-        unused -> new TlsQueue(loop, this::computeTls, strangers(loop), entrance::addWaiting));
+        unused ->
+            new TlsQueue(loop, this::computeTls, strangers(loop), connectionAcceptor::addWaiting));
   }
 
   private void computeTls(Runnable work) {
@@ -455,7 +456,7 @@ public final class Listener implements AutoCloseable {
   }
 
   public void onHoldChanged() {
-    entrance.reconsider();
+    connectionAcceptor.reconsider();
   }
 
   /// Temporarily closes the TCP listening socket, or reopens it. This method blocks, so it may be

@@ -57,7 +57,7 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
       }
       HAProxySSLTLV tls = tls(header);
       ProxyTls required = handshake.settings().proxyTls();
-      Cause unmet = lack(required, tls);
+      Cause unmet = unmetRequirement(required, tls);
       if (unmet != null) {
         boolean isHealthCheck = header.command() == HAProxyCommand.LOCAL;
         handshake.refuse(
@@ -105,7 +105,7 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
 
   /// Returns the cause for refusing the client, or null if the proxy reports everything that is
   /// required.
-  private static @Nullable Cause lack(ProxyTls required, @Nullable HAProxySSLTLV tls) {
+  private static @Nullable Cause unmetRequirement(ProxyTls required, @Nullable HAProxySSLTLV tls) {
     if (required == ProxyTls.OPTIONAL) {
       return null;
     }

@@ -44,7 +44,7 @@ public final class RefusalLog {
   private final Consumer<String> lines;
   private final Map<String, Minute> minutes =
       new ConcurrentHashMap<>(); // keyed by the advice string, of which there are only a few
-  private volatile BiConsumer<SocketAddress, Cause> handshakes = (unused, unused2) -> {};
+  private volatile BiConsumer<SocketAddress, Cause> handshakeListener = (unused, unused2) -> {};
   private final ThreadPoolExecutor writer =
       new ThreadPoolExecutor(
           0,
@@ -66,26 +66,26 @@ public final class RefusalLog {
     this.lines = lines;
   }
 
-  public void turn(boolean enabled) {
+  public void setEnabled(boolean enabled) {
     on = enabled;
   }
 
   /// @param listener receives each failed handshake on the connection's loop, even while the log is
   ///   turned off
-  public void tell(BiConsumer<SocketAddress, Cause> listener) {
-    handshakes = listener;
+  public void setHandshakeListener(BiConsumer<SocketAddress, Cause> listener) {
+    handshakeListener = listener;
   }
 
   void onHandshake(@Nullable SocketAddress from, ListenerSettings listener, Cause cause) {
     if (from != null) {
-      handshakes.accept(from, cause);
+      handshakeListener.accept(from, cause);
     }
     onRefused(from, listener, cause);
   }
 
   public void onRefused(@Nullable SocketAddress from, ListenerSettings listener, Cause cause) {
     if (on) {
-      log(from, listener.name(), cause.clientId(), cause.why(), cause.advice());
+      log(from, listener.name(), cause.clientId(), cause.reason(), cause.advice());
     }
   }
 

@@ -15,7 +15,7 @@ final class RequestHead extends ChannelInboundHandlerAdapter {
   static final int BYTES_MAX = 20 * 1024;
 
   private final Handshake handshake;
-  private final ByteBuf kept = Unpooled.buffer(0);
+  private final ByteBuf buffer = Unpooled.buffer(0);
 
   /// The number of leading bytes that are known to be whitespace before the request.
   private int start;
@@ -27,14 +27,14 @@ final class RequestHead extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
     ByteBuf in = (ByteBuf) message;
-    int before = kept.readableBytes();
-    kept.writeBytes(in);
+    int before = buffer.readableBytes();
+    buffer.writeBytes(in);
     in.release();
-    if (before == 0 && handshake.refuseUnless(Cause.Protocol.HTTP, kept, Refusal.HTTP)) {
+    if (before == 0 && handshake.refuseUnless(Cause.Protocol.HTTP, buffer, Refusal.HTTP)) {
       return;
     }
-    if (hasEnd(Math.max(0, before - 2)) || kept.readableBytes() > BYTES_MAX) {
-      ByteBuf all = kept.retain();
+    if (hasEnd(Math.max(0, before - 2)) || buffer.readableBytes() > BYTES_MAX) {
+      ByteBuf all = buffer.retain();
       ctx.pipeline().remove(this);
       ctx.fireChannelRead(all);
     }
@@ -42,19 +42,19 @@ final class RequestHead extends ChannelInboundHandlerAdapter {
 
   @Override
   public void handlerRemoved(ChannelHandlerContext ctx) {
-    kept.release();
+    buffer.release();
   }
 
   /// Whether the head is complete, that is, whether an empty line follows another line. Empty lines
   /// before the request do not count.
   private boolean hasEnd(int from) {
-    while (start < kept.writerIndex() && kept.getByte(start) <= ' ') {
+    while (start < buffer.writerIndex() && buffer.getByte(start) <= ' ') {
       start++;
     }
-    for (int at = Math.max(start, from); at < kept.writerIndex() - 1; at++) {
-      if (kept.getByte(at) == '\n') {
-        int next = kept.getByte(at + 1) == '\r' ? at + 2 : at + 1;
-        if (next < kept.writerIndex() && kept.getByte(next) == '\n') {
+    for (int at = Math.max(start, from); at < buffer.writerIndex() - 1; at++) {
+      if (buffer.getByte(at) == '\n') {
+        int next = buffer.getByte(at + 1) == '\r' ? at + 2 : at + 1;
+        if (next < buffer.writerIndex() && buffer.getByte(next) == '\n') {
           return true;
         }
       }

@@ -77,7 +77,7 @@ final class RevocationLists {
   /// Returns one sentence for each CRL that has expired at the given time.
   List<String> problems(Instant now) {
     return all.stream()
-        .filter(entry -> isOver(entry.list, now))
+        .filter(entry -> hasExpired(entry.list, now))
         .map(
             entry ->
                 "%s: the revocation list from %s expired at %s"
@@ -88,13 +88,13 @@ final class RevocationLists {
         .toList();
   }
 
-  private static boolean isOver(X509CRL list, Instant now) {
+  private static boolean hasExpired(X509CRL list, Instant now) {
     Date next = list.getNextUpdate();
     return next != null && !now.isBefore(next.toInstant());
   }
 
-  private List<X509CRL> goodAt(Instant now) {
-    return all.stream().map(Listed::list).filter(list -> !isOver(list, now)).toList();
+  private List<X509CRL> validAt(Instant now) {
+    return all.stream().map(Listed::list).filter(list -> !hasExpired(list, now)).toList();
   }
 
   /// Returns trust managers that trust certificates from these CAs, unless a CRL contains them.
@@ -105,7 +105,7 @@ final class RevocationLists {
     try {
       var parameters = new PKIXBuilderParameters(anchors, new X509CertSelector());
       parameters.addCertStore(
-          CertStore.getInstance("Collection", new CollectionCertStoreParameters(goodAt(now))));
+          CertStore.getInstance("Collection", new CollectionCertStoreParameters(validAt(now))));
       var checker =
           (PKIXRevocationChecker) CertPathBuilder.getInstance("PKIX").getRevocationChecker();
       checker.setOptions(

@@ -31,7 +31,8 @@ public final class ServerTls implements AutoCloseable {
   public ServerTls(String name, TlsSettings settings) throws IOException {
     this.identity = new TlsIdentity(name, settings);
     this.settings = settings;
-    this.context = new Following(new Now(identity), current(identity).getProvider());
+    this.context =
+        new DelegatingContext(new DelegatingSpi(identity), current(identity).getProvider());
     identity.watch();
   }
 
@@ -68,17 +69,17 @@ public final class ServerTls implements AutoCloseable {
 
   /// A context that delegates all calls to the current context. It is needed because the JDK's
   /// servers keep one context forever.
-  private static final class Following extends SSLContext {
-    Following(SSLContextSpi spi, Provider provider) {
+  private static final class DelegatingContext extends SSLContext {
+    DelegatingContext(SSLContextSpi spi, Provider provider) {
       super(spi, provider, "TLS");
     }
   }
 
   /// Delegates calls to the current context.
-  private static final class Now extends SSLContextSpi {
+  private static final class DelegatingSpi extends SSLContextSpi {
     private final TlsIdentity identity;
 
-    Now(TlsIdentity identity) {
+    DelegatingSpi(TlsIdentity identity) {
       this.identity = identity;
     }
 

@@ -109,7 +109,7 @@ final class TlsCauses {
   }
 
   static Cause of(Throwable failure) {
-    return of(words(failure));
+    return of(normalizedMessages(failure));
   }
 
   private static Cause of(String words) {
@@ -130,7 +130,7 @@ final class TlsCauses {
         .orElse(OTHER);
   }
 
-  private static String words(Throwable failure) {
+  private static String normalizedMessages(Throwable failure) {
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
         .limit(8)
         .map(Throwable::toString)

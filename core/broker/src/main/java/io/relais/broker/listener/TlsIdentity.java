@@ -102,10 +102,10 @@ final class TlsIdentity implements TlsContexts {
   private volatile @Nullable BoringSsl boringSsl;
   private FileSnapshot served;
   private volatile Material material;
-  private FileSnapshot listed;
+  private FileSnapshot crlSnapshot;
   private RevocationLists lists;
   private List<String> problems;
-  private @Nullable FileSnapshot unlisted; // CRL files that have failed to load once
+  private @Nullable FileSnapshot failedCrlSnapshot; // CRL files that have failed to load once
   private @Nullable Thread watcher;
 
   /// @throws IOException with a message that names the file and the problem
@@ -113,7 +113,7 @@ final class TlsIdentity implements TlsContexts {
     this.listener = listener;
     this.settings = settings;
     this.served = FileSnapshot.at(settings);
-    this.listed = served;
+    this.crlSnapshot = served;
     this.material = material(settings, served);
     this.lists = lists(settings, served);
     Instant now = Instant.now();
@@ -200,7 +200,7 @@ final class TlsIdentity implements TlsContexts {
         Material next = material(settings, now);
         if (next.hasExpired() && !material.hasExpired()) {
           throw new IOException(
-              settings.certificate() + ": expired on " + next.own().getNotAfter().toInstant());
+              settings.certificate() + ": expired on " + next.leaf().getNotAfter().toInstant());
         }
         use(next, lists, Instant.now());
         material = next;
@@ -246,8 +246,8 @@ final class TlsIdentity implements TlsContexts {
     }
     try {
       RevocationLists next = lists;
-      if (now.hasSameListsAs(listed)) {
-        unlisted = null;
+      if (now.hasSameListsAs(crlSnapshot)) {
+        failedCrlSnapshot = null;
       } else {
         next = changed(now);
       }
@@ -267,20 +267,20 @@ final class TlsIdentity implements TlsContexts {
   }
 
   private RevocationLists changed(FileSnapshot now) {
-    boolean again = unlisted != null && now.hasSameListsAs(unlisted);
+    boolean again = failedCrlSnapshot != null && now.hasSameListsAs(failedCrlSnapshot);
     try {
       RevocationLists next = lists(settings, now);
-      listed = now;
-      unlisted = null;
+      crlSnapshot = now;
+      failedCrlSnapshot = null;
       LOG.info("listener {}: new certificate revocation lists are in use", listener);
       return next;
     } catch (IOException e) {
       if (!again) {
-        unlisted = now;
+        failedCrlSnapshot = now;
         return lists;
       }
-      listed = now;
-      unlisted = null;
+      crlSnapshot = now;
+      failedCrlSnapshot = null;
       LOG.warn(
           "listener {}: clients with certificates are refused, because a certificate revocation list"
               + " cannot be read: {}",
@@ -303,14 +303,14 @@ final class TlsIdentity implements TlsContexts {
   /// Warns if the certificate has expired or is not valid yet. The certificate is still served,
   /// because the clock may be wrong and many devices do not check dates.
   private void warnOfDates() {
-    Instant begin = material.own().getNotBefore().toInstant();
+    Instant begin = material.leaf().getNotBefore().toInstant();
     if (material.hasExpired() || begin.isAfter(Instant.now())) {
       LOG.warn(
           "listener {}: clients may refuse {}, which is valid only from {} to {}; renew it, or correct the clock",
           listener,
           settings.certificate(),
           begin,
-          material.own().getNotAfter().toInstant());
+          material.leaf().getNotAfter().toInstant());
     }
   }
 
@@ -318,12 +318,12 @@ final class TlsIdentity implements TlsContexts {
   ///
   /// @param authorities the CAs for client certificates
   private record Material(Identity identity, List<X509Certificate> authorities) {
-    X509Certificate own() {
+    X509Certificate leaf() {
       return identity.chain().getFirst();
     }
 
     boolean hasExpired() {
-      return own().getNotAfter().toInstant().isBefore(Instant.now());
+      return leaf().getNotAfter().toInstant().isBefore(Instant.now());
     }
   }
 

@@ -220,7 +220,7 @@ final class WebSocketFrames extends ChannelDuplexHandler {
       return;
     }
     closing = true;
-    LingeringClose.say(ctx.channel(), ctx.writeAndFlush(closeFrame(ctx, code)));
+    LingeringClose.closeAfter(ctx.channel(), ctx.writeAndFlush(closeFrame(ctx, code)));
   }
 
   /// Returns a close frame. In the middle of an outgoing frame, returns an empty buffer instead,

@@ -226,7 +226,7 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
           .set(HttpHeaderNames.SEC_WEBSOCKET_VERSION, "13");
     }
     if (handshake.count(answer.refusal, answer.cause())) {
-      LingeringClose.say(ctx.channel(), ctx.writeAndFlush(response));
+      LingeringClose.closeAfter(ctx.channel(), ctx.writeAndFlush(response));
     } else {
       response.release();
     }
@@ -250,7 +250,7 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     if (!SUBPROTOCOLS.contains(subprotocol(headers))) {
       refused = true;
       var unused = handshake.count(Refusal.ABANDONED, null);
-      LingeringClose.say(ctx.channel(), sent);
+      LingeringClose.closeAfter(ctx.channel(), sent);
       return;
     }
 
@@ -260,7 +260,7 @@ final class WebSocketUpgrade extends ChannelInboundHandlerAdapter {
     handshake.upgraded(
         isTrusted ? forwarded(headers) : handshake.address(),
         isTrusted && "https".equalsIgnoreCase(headers.get("X-Forwarded-Proto")),
-        Forwarding.isShown(
+        Forwarding.looksProxied(
             request.protocolVersion().equals(HttpVersion.HTTP_1_1),
             headers.names(),
             headers.get(HttpHeaderNames.HOST)));

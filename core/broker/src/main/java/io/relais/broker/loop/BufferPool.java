@@ -19,7 +19,7 @@ public final class BufferPool {
   private static final int INPUT_BYTES = 256 * 1024;
   private static final int ARRAY_BYTES = 1024;
   private static final int ARRAY_CLASSES = 12; // size classes from 1 KiB to 2 MiB
-  private static final int CLOSELY_BYTES = 512 * 1024;
+  private static final int EXACT_SIZE_THRESHOLD = 512 * 1024;
   private static final int SPARE_BYTES_MAX = 4 << 20; // per size class
 
   private final byte[] input = new byte[INPUT_BYTES];
@@ -76,7 +76,7 @@ public final class BufferPool {
   /// Lends an array for long-term use. A large array has exactly the requested size, because its
   /// full length counts against the client's memory limit.
   public byte[] borrowClosely(int n) {
-    return n > CLOSELY_BYTES ? lent(new byte[n]) : borrow(n);
+    return n > EXACT_SIZE_THRESHOLD ? lent(new byte[n]) : borrow(n);
   }
 
   private byte[] lent(byte[] array) {

@@ -40,7 +40,7 @@ final class DirectMemory {
   private final MessageMemory messages;
   private final Executor loop;
   private final Set<Reader> readers = new HashSet<>();
-  private long bytesOfLoop;
+  private long loopBytes;
   private long nowMillis;
   private boolean isCheckScheduled;
 
@@ -57,7 +57,7 @@ final class DirectMemory {
   /// Called when the size of a client's unsent output has changed.
   void onUnsent(Reader reader, long bytesBefore, long bytes) {
     budget.charge(bytes - bytesBefore);
-    bytesOfLoop += bytes - bytesBefore;
+    loopBytes += bytes - bytesBefore;
     if (bytes == 0) {
       readers.remove(reader);
     } else if (bytesBefore == 0) {
@@ -88,7 +88,7 @@ final class DirectMemory {
     boolean wasFull = budget.isFull();
     for (Idle idle : longestFirst) {
       // If this loop uses less than its share of the budget, the other loops must make room.
-      boolean mustShrink = wasFull && bytesOfLoop > budget.bytesMax() / 4 * 3 / messages.loops();
+      boolean mustShrink = wasFull && loopBytes > budget.bytesMax() / 4 * 3 / messages.loops();
       boolean blocksOutput = isNearlyFull() && (mustShrink || idle.millis >= STOPPED_MILLIS);
       boolean blocksPayloads =
           idle.millis >= STALLED_MILLIS

@@ -38,7 +38,7 @@ public final class Loop {
   private static final Logger LOG = LoggerFactory.getLogger(Loop.class);
   private static final long RELIEF_MILLIS = 2; // how often to check whether the overload has ended
   public static final int TICK_MILLIS = 250;
-  private static final int ACKS_TIMED_OF_TICK = 64;
+  private static final int TIMED_ACKS_PER_TICK = 64;
 
   /// The maximum number of paused connections that are resumed at a time, because each of them
   /// reads at least once before it can be paused again.
@@ -270,7 +270,7 @@ public final class Loop {
   /// Called every [#TICK_MILLIS].
   public void onTick() {
     updateTime();
-    acksToTime = ACKS_TIMED_OF_TICK;
+    acksToTime = TIMED_ACKS_PER_TICK;
     budgets.onTick(nowMillis);
   }
 

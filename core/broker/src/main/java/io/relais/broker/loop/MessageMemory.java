@@ -24,7 +24,7 @@ import java.util.concurrent.Executor;
 /// Owner: the loop.
 public final class MessageMemory {
   /// How long a request for memory stays valid. Loops repeat their requests on every tick.
-  private static final long WANTED_MILLIS = 4 * Loop.TICK_MILLIS;
+  private static final long REQUEST_VALID_MILLIS = 4 * Loop.TICK_MILLIS;
 
   /// The messages that wait for one session.
   public interface Backlog {
@@ -35,8 +35,8 @@ public final class MessageMemory {
     void cutTo(long bytesMax);
 
     /// Called when the backlog has been unregistered because it is empty. The backlog must call
-    /// [#list] again when it grows.
-    void onUnlisted();
+    /// [#register] again when it grows.
+    void onUnregistered();
   }
 
   /// A session that sends large payloads.
@@ -144,7 +144,7 @@ public final class MessageMemory {
   }
 
   /// Registers a backlog, so that eviction can drop messages from it.
-  public void list(Backlog backlog) {
+  public void register(Backlog backlog) {
     backlogs.add(backlog);
   }
 
@@ -229,7 +229,7 @@ public final class MessageMemory {
 
   /// Whether a session on any loop is waiting for memory to send a payload.
   boolean isRoomWanted(long nowMillis) {
-    return nowMillis - payloads.wantedAtMillis() < WANTED_MILLIS
+    return nowMillis - payloads.wantedAtMillis() < REQUEST_VALID_MILLIS
         && payloads.sendingBytes() >= budget.bytesMax() / 2;
   }
 
@@ -256,7 +256,7 @@ public final class MessageMemory {
       Backlog backlog = listed.next();
       if (backlog.bytes() == 0) {
         listed.remove();
-        backlog.onUnlisted();
+        backlog.onUnregistered();
       }
     }
   }

@@ -32,7 +32,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   /// The pipeline event that [#crowdOut] fires before it closes the connection to free memory.
   public static final Object CROWDED_OUT = new Object();
 
-  private static final int ANSWER_BYTES_MAX = 16 * 1024;
+  private static final int RESPONSE_BYTES_MAX = 16 * 1024;
   private static final byte[] NONE = {};
 
   /// The size of a slice. Payloads of at least this size are always written in slices.
@@ -52,9 +52,9 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   private final ChannelOutput wire;
   private byte[] array = NONE;
   private int end;
-  private int usual; // size of the last write, and initial size of the next array
-  private int answerBytes; // response bytes since the outbox was last unblocked
-  private boolean marked;
+  private int usualSize; // size of the last write, and initial size of the next array
+  private int responseBytes; // response bytes since the outbox was last unblocked
+  private boolean isMarkedDirty;
   private boolean closed;
   private boolean holding;
   private boolean heldBack; // isBlocked() returned true although the channel was writable
@@ -85,7 +85,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   }
 
   /// Passes the buffered packets to the probe, if any, before they are sent.
-  private void show() {
+  private void traceBuffered() {
     if (probe != null) {
       probe.sent(array, end);
     }
@@ -104,8 +104,8 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     if (end + n > array.length) {
       enlarge(n);
     }
-    if (!marked) {
-      marked = true;
+    if (!isMarkedDirty) {
+      isMarkedDirty = true;
       loop.markDirty(this);
     }
     int at = end;
@@ -118,11 +118,11 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     boolean isScarce = budgets.directMemory().isScarce();
     boolean savesMemory = !holding && (budget.isFull() || isScarce && end + n > SCARCE_BYTES);
     if (end > 0 && (end + n > ARRAY_MAX || savesMemory)) {
-      leave(); // write now, so that bytes the socket accepts do not count toward isBlocked()
+      writePending(); // write now, so that bytes the socket accepts do not count toward isBlocked()
     }
     if (array.length == 0) {
       sendsAtOnce = budget.isFull();
-      replaceArray(buffers.borrow(isScarce || budget.isHalfFull() ? n : Math.max(n, usual)));
+      replaceArray(buffers.borrow(isScarce || budget.isHalfFull() ? n : Math.max(n, usualSize)));
     } else if (end + n > array.length) {
       byte[] larger = buffers.borrow(Math.max(array.length * 2, end + n));
       System.arraycopy(array, 0, larger, 0, end);
@@ -143,7 +143,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   /// than the node has memory for arrays.
   public void onPublishCopied() {
     if (sendsAtOnce && !holding) {
-      leave();
+      writePending();
     }
   }
 
@@ -151,7 +151,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     int size = PacketEncoder.size(packet, version);
     int at = room(size);
     PacketEncoder.write(packet, version, array, at);
-    answerBytes += size;
+    responseBytes += size;
     loop.counters().increment(Counter.PACKETS_SENT);
     loop.counters().add(Counter.BYTES_SENT, size);
   }
@@ -159,7 +159,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   public void writeAck(PacketType type, int packetId, int reasonCode, ProtocolVersion version) {
     int at = room(version.isV5() && reasonCode != 0 ? 5 : 4);
     int after = PacketEncoder.writeAck(array, at, type, packetId, reasonCode, version);
-    answerBytes += after - at;
+    responseBytes += after - at;
     loop.counters().increment(Counter.PACKETS_SENT);
     loop.counters().add(Counter.BYTES_SENT, after - at);
   }
@@ -203,9 +203,9 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
 
   // ---- large payloads
 
-  /// Whether a payload of this size must be sent with [#sendStraight] and [#sendInSlices] instead
+  /// Whether a payload of this size must be sent with [#sendDirectly] and [#sendInSlices] instead
   /// of being copied into the outbox.
-  public boolean slices(int payloadBytes) {
+  public boolean needsSlicing(int payloadBytes) {
     return payloadBytes >= LargePayloads.BYTES_MIN
         && (payloadBytes >= SLICE_BYTES || budgets.directMemory().isScarce());
   }
@@ -223,11 +223,11 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   /// Sends the collected packets, and then as many of these bytes as the socket accepts at once.
   ///
   /// @return the number of accepted bytes. The caller must pass the rest to [#sendInSlices]
-  public int sendStraight(byte[] from, int start, int length) {
+  public int sendDirectly(byte[] from, int start, int length) {
     if (closed || sliced != null || !wire.hasPlainSocket()) {
       return 0;
     }
-    leave();
+    writePending();
     return wire.writeToSocket(from, start, length);
   }
 
@@ -235,10 +235,10 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   /// payload's PUBLISH.
   ///
   /// @param payload the payload, which must never be modified
-  /// @param sent the number of bytes that [#sendStraight] has already sent
+  /// @param sent the number of bytes that [#sendDirectly] has already sent
   public void sendInSlices(byte[] payload, int sent) {
     assert loop.inEventLoop();
-    show();
+    traceBuffered();
     if (sliced != null) {
       sliced.add(Arrays.copyOf(array, end), payload);
       release();
@@ -251,7 +251,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     if (!closed) {
       flushChannel();
       sliced = new SlicedOutput(budgets.messages(), payload, sent);
-      leave();
+      writePending();
     }
   }
 
@@ -333,7 +333,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
     try {
       watchUnsent();
       if (!closed && (sliced != null || heldBack)) {
-        leave();
+        writePending();
       }
     } catch (RuntimeException e) { // a scheduled task would swallow the exception
       cutBecauseOf(e);
@@ -354,16 +354,16 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
 
   /// Whether input must pause because the client does not read the responses to its packets.
   /// Pending messages do not count, so a slow subscriber can still ping and publish.
-  public boolean isFullOfAnswers() {
+  public boolean isFullOfResponses() {
     if (!isBlocked()) {
-      answerBytes = 0;
+      responseBytes = 0;
     }
-    return answerBytes > ANSWER_BYTES_MAX;
+    return responseBytes > RESPONSE_BYTES_MAX;
   }
 
   /// Called when the client has accepted most of the pending output.
   public void onRoom() {
-    answerBytes = 0;
+    responseBytes = 0;
   }
 
   /// Whether the client's operating system has accepted all output, as far as the broker can tell.
@@ -397,15 +397,15 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   @Override
   public void flush() {
     assert loop.inEventLoop();
-    marked = false;
+    isMarkedDirty = false;
     if (closed) {
       release();
     } else if (!holding) {
-      leave();
+      writePending();
     }
   }
 
-  private void leave() {
+  private void writePending() {
     if (sliced != null) {
       writeSlices(sliced);
       if (sliced != null) {
@@ -417,7 +417,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
       }
     }
     if (end > 0) {
-      show();
+      traceBuffered();
       send();
     }
     flushChannel();
@@ -446,7 +446,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
       return;
     }
     if (end > 0 && !closed) {
-      show();
+      traceBuffered();
       wire.writeLastPackets(array, end);
       end = 0;
     } else {
@@ -468,7 +468,7 @@ public final class Outbox implements Loop.Buffered, DirectMemory.Reader {
   }
 
   private void release() {
-    usual = Math.min(end, ARRAY_MAX / 4);
+    usualSize = Math.min(end, ARRAY_MAX / 4);
     end = 0;
     if (array.length > 0) {
       replaceArray(NONE);

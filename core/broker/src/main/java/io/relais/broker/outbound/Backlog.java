@@ -62,12 +62,12 @@ final class Backlog implements MessageMemory.Backlog {
   private final MessageMemory memory;
   private final Loop loop;
   private final String clientId;
-  private ArrayDeque<Waiting> ofQos0 = new ArrayDeque<>(0);
-  private ArrayDeque<Waiting> ofQos1And2 = new ArrayDeque<>(0);
+  private ArrayDeque<Waiting> qos0Queue = new ArrayDeque<>(0);
+  private ArrayDeque<Waiting> qos1And2Queue = new ArrayDeque<>(0);
   private Map<Long, Waiting> unacknowledged = NONE_KEPT; // keyed by sequence
   private long bytes;
   private long endPosition;
-  private boolean isListed;
+  private boolean isRegistered;
 
   Backlog(SessionStatus session, BrokerSettings settings, MessageMemory memory) {
     this.settings = settings;
@@ -77,7 +77,7 @@ final class Backlog implements MessageMemory.Backlog {
   }
 
   int size() {
-    return ofQos0.size() + ofQos1And2.size();
+    return qos0Queue.size() + qos1And2Queue.size();
   }
 
   /// Whether a message with this QoS can be sent without overtaking others.
@@ -88,7 +88,7 @@ final class Backlog implements MessageMemory.Backlog {
   /// Returns the position of the oldest QoS 1 or 2 message. Positions number the QoS 1 and 2
   /// messages in order of arrival.
   long firstPosition() {
-    return endPosition - ofQos1And2.size();
+    return endPosition - qos1And2Queue.size();
   }
 
   /// The position that the next QoS 1 or 2 message gets.
@@ -97,7 +97,7 @@ final class Backlog implements MessageMemory.Backlog {
   }
 
   private ArrayDeque<Waiting> of(int qos) {
-    return qos == 0 ? ofQos0 : ofQos1And2;
+    return qos == 0 ? qos0Queue : qos1And2Queue;
   }
 
   /// @param extraSlots how many messages may wait in excess of the limit
@@ -172,10 +172,10 @@ final class Backlog implements MessageMemory.Backlog {
 
   /// Replaces the collections to free their memory, because an `ArrayDeque` never shrinks.
   @Override
-  public void onUnlisted() {
-    isListed = false;
-    ofQos0 = new ArrayDeque<>(0);
-    ofQos1And2 = new ArrayDeque<>(0);
+  public void onUnregistered() {
+    isRegistered = false;
+    qos0Queue = new ArrayDeque<>(0);
+    qos1And2Queue = new ArrayDeque<>(0);
     unacknowledged = NONE_KEPT;
   }
 
@@ -190,9 +190,9 @@ final class Backlog implements MessageMemory.Backlog {
   }
 
   private Waiting hold(Waiting waiting) {
-    if (!isListed) {
-      isListed = true;
-      memory.list(this);
+    if (!isRegistered) {
+      isRegistered = true;
+      memory.register(this);
     }
     bytes += waiting.bytes();
     return waiting.with(memory.hold(waiting.message, ENTRY_BYTES));
@@ -238,7 +238,7 @@ final class Backlog implements MessageMemory.Backlog {
   /// @return for each shared group, the messages that other members should get, in order
   Map<SubscriptionFilter, List<Message>> end() {
     Map<SubscriptionFilter, List<Message>> unsent = new LinkedHashMap<>(0);
-    for (Collection<Waiting> queue : List.of(ofQos0, unacknowledged.values(), ofQos1And2)) {
+    for (Collection<Waiting> queue : List.of(qos0Queue, unacknowledged.values(), qos1And2Queue)) {
       for (Waiting waiting : queue) {
         release(waiting);
         if (waiting.given != null) {

@@ -60,17 +60,17 @@ import org.jspecify.annotations.Nullable;
 /// dispatcher can therefore evict the last cached entries at any time, and read them again later.
 ///
 /// Owner: the dispatcher's loop. The methods in the section *any thread* may be called from any
-/// thread. Limits: each member's [GroupMember#credit()]. The cache holds at most [#HELD_MAX]
-/// entries and [#HELD_BYTES_MAX] bytes, and nothing if no member is connected or the node's
-/// read-ahead budget is full. The wait for a leaving member's entries lasts at most
+/// thread. Limits: each member's [GroupMember#credit()]. The cache holds at most
+/// [#CACHE_ENTRIES_MAX] entries and [#CACHE_BYTES_MAX] bytes, and nothing if no member is connected
+/// or the node's read-ahead budget is full. The wait for a leaving member's entries lasts at most
 /// [#RETURN_MILLIS_MAX].
 final class Dispatcher {
   private static final long NONE = Long.MAX_VALUE;
   private static final int NOT_EVICTED = -1;
-  private static final int HELD_MAX = 1_024;
-  private static final long HELD_BYTES_MAX = 1 << 20;
+  private static final int CACHE_ENTRIES_MAX = 1_024;
+  private static final long CACHE_BYTES_MAX = 1 << 20;
   private static final int PAGE_ENTRIES = 256;
-  private static final long PAGE_BYTES = HELD_BYTES_MAX / 4;
+  private static final long PAGE_BYTES = CACHE_BYTES_MAX / 4;
   private static final long RETURN_MILLIS_MAX = 3_000;
 
   /// A leaving member whose entries the dispatcher is waiting for.
@@ -94,21 +94,22 @@ final class Dispatcher {
   private final long queue;
   private final boolean clustered;
   private final boolean named;
-  private final ConcurrentLinkedQueue<Runnable> arrived = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean woken = new AtomicBoolean();
 
   /// Whether entries are waiting because no member has room.
   private volatile boolean starved;
 
-  private final TreeMap<Long, QueueEntry> held = new TreeMap<>(); // keyed by sequence
-  private long heldBytes;
+  private final TreeMap<Long, QueueEntry> cache = new TreeMap<>(); // keyed by sequence
+  private long cachedBytes;
   private long chargedBytes; // `cachedBytes` after the last run
 
   /// The payload size of the first entry that was evicted because the budget was full. Reading
   /// resumes when a member can take that entry.
   private int evictedPayloadBytes = NOT_EVICTED;
 
-  private final Set<Long> out = new HashSet<>(); // assigned to a member, or about to be removed
+  private final Set<Long> outstanding =
+      new HashSet<>(); // assigned to a member, or about to be removed
   private long next;
   private boolean behind = true;
   private boolean reading;
@@ -116,11 +117,11 @@ final class Dispatcher {
   private long othersFrom = NONE; // the first entry that was left to other nodes
   private long deniedFrom = NONE; // the first entry that no member accepts
   private long freshFrom; // other nodes have had time to claim the entries below this sequence
-  private long lookedBelow; // `next` at the last recheck
+  private long nextAtLastRecheck; // `next` at the last recheck
   private long earliest; // lowest sequence offered but not cached since the last page request
   private long latest;
-  private long leftBelow; // delete entries below this when `orphanedGroup` ends; 0 if none
-  private @Nullable SharedGroup left;
+  private long orphanedBelow; // delete entries below this when `orphanedGroup` ends; 0 if none
+  private @Nullable SharedGroup orphanedGroup;
   private boolean ending;
   private boolean ended;
 
@@ -164,14 +165,14 @@ final class Dispatcher {
     }
   }
 
-  private void tell(Runnable task) {
-    arrived.add(task);
+  private void post(Runnable task) {
+    tasks.add(task);
     wake();
   }
 
   /// Stops the dispatcher, because its queue has been deleted.
   void end() {
-    tell(() -> ended = true);
+    post(() -> ended = true);
     SharedGroup group = tree.group(filter);
     if (named && group != null) {
       for (Subscription member : group.members()) {
@@ -182,10 +183,10 @@ final class Dispatcher {
 
   /// Called when the members or their permissions have changed.
   void onMembers() {
-    tell(
+    post(
         () -> {
           if (deniedFrom < next) {
-            letGoFrom(deniedFrom);
+            evictFrom(deniedFrom);
           }
           deniedFrom = NONE;
         });
@@ -197,10 +198,10 @@ final class Dispatcher {
   /// @param below the sequence after the last old message
   void onOrphaned(long below) {
     SharedGroup currentGroup = tree.group(filter);
-    tell(
+    post(
         () -> {
-          left = currentGroup;
-          leftBelow = below;
+          orphanedGroup = currentGroup;
+          orphanedBelow = below;
         });
   }
 
@@ -215,23 +216,23 @@ final class Dispatcher {
   /// Passes new queue entries to the dispatcher. Blocks the caller if the dispatcher's loop is far
   /// behind.
   void onOffered(List<QueueEntry> entries, LoopBackpressure inflow) {
-    arrived.add(() -> entries.forEach(this::takeUp));
+    tasks.add(() -> entries.forEach(this::acceptEntry));
     inflow.execute(loop, entries.stream().mapToLong(QueueEntry::bytes).sum(), this::run);
   }
 
   void onAcknowledged(long sequence) {
-    tell(() -> isDone(sequence));
+    post(() -> markDone(sequence));
   }
 
   /// Called when a member gives up entries that are still in the shared queue. The entries will be
   /// read again.
   void onReturned(long... sequences) {
-    tell(
+    post(
         () -> {
           for (long sequence : sequences) {
-            out.remove(sequence);
+            outstanding.remove(sequence);
             if (sequence < next) {
-              letGoFrom(sequence);
+              evictFrom(sequence);
             }
           }
         });
@@ -240,12 +241,12 @@ final class Dispatcher {
   /// Called when a leaving member has no credit left and is about to return its entries. Call
   /// [#onReleased] next.
   void onLeaving(GroupMember member) {
-    tell(() -> awaitEntriesOf(member));
+    post(() -> awaitEntriesOf(member));
   }
 
   /// Called when the member and the store have returned all entries that had reached the member.
   void onReleased(GroupMember member) {
-    tell(() -> leaving.computeIfPresent(member, (unused, departure) -> departure.released()));
+    post(() -> leaving.computeIfPresent(member, (unused, departure) -> departure.released()));
   }
 
   // ---- on the dispatcher's loop
@@ -253,29 +254,29 @@ final class Dispatcher {
   private void run() {
     assert loop.inEventLoop();
     woken.set(false);
-    for (Runnable task; (task = arrived.poll()) != null; ) {
+    for (Runnable task; (task = tasks.poll()) != null; ) {
       task.run();
     }
     if (ended) {
-      letGo();
+      evictAll();
     } else {
       loop.updateTime();
       handOut();
       submit();
     }
-    chargeHeld();
+    chargeCache();
   }
 
   /// Charges the cached entries to the budget, evicting entries from the end until the rest fit.
-  private void chargeHeld() {
+  private void chargeCache() {
     Share budget = loop.budgets().readAhead();
     budget.charge(-chargedBytes);
-    while (heldBytes > 0 && !budget.tryCharge(heldBytes)) {
-      QueueEntry last = held.lastEntry().getValue();
+    while (cachedBytes > 0 && !budget.tryCharge(cachedBytes)) {
+      QueueEntry last = cache.lastEntry().getValue();
       evictedPayloadBytes = last.message().payload().length;
-      letGoFrom(last.sequence());
+      evictFrom(last.sequence());
     }
-    chargedBytes = heldBytes;
+    chargedBytes = cachedBytes;
   }
 
   private void awaitEntriesOf(GroupMember member) {
@@ -286,11 +287,11 @@ final class Dispatcher {
     }
   }
 
-  private void endLeft() {
+  private void endOrphanedQueue() {
     ending = true;
-    long below = leftBelow;
-    leftBelow = 0;
-    left = null;
+    long below = orphanedBelow;
+    orphanedBelow = 0;
+    orphanedGroup = null;
     loop.lane()
         .submit(
             new Command.EndShared(filter, queue, below),
@@ -300,7 +301,7 @@ final class Dispatcher {
             });
   }
 
-  private void takeUp(QueueEntry entry) {
+  private void acceptEntry(QueueEntry entry) {
     boolean isNew = entry.sequence() >= next;
     if (isNew && behind) {
       earliest = Math.min(earliest, entry.sequence());
@@ -310,10 +311,10 @@ final class Dispatcher {
     if (isNew) {
       takeNext(entry);
     } else {
-      hold(entry);
+      addToCache(entry);
     }
-    while (held.size() > HELD_MAX || heldBytes > HELD_BYTES_MAX && held.size() > 1) {
-      letGoFrom(held.lastKey());
+    while (cache.size() > CACHE_ENTRIES_MAX || cachedBytes > CACHE_BYTES_MAX && cache.size() > 1) {
+      evictFrom(cache.lastKey());
     }
   }
 
@@ -323,7 +324,7 @@ final class Dispatcher {
     if (clustered && entry.sequence() >= freshFrom && isForOthers(entry)) {
       othersFrom = Math.min(othersFrom, entry.sequence());
     } else {
-      hold(entry);
+      addToCache(entry);
     }
   }
 
@@ -351,27 +352,27 @@ final class Dispatcher {
   }
 
   private void takeBack(QueueEntry entry) {
-    out.remove(entry.sequence());
-    takeUp(entry);
+    outstanding.remove(entry.sequence());
+    acceptEntry(entry);
   }
 
-  private void hold(QueueEntry entry) {
-    if (held.put(entry.sequence(), entry) == null) {
-      heldBytes += entry.bytes();
+  private void addToCache(QueueEntry entry) {
+    if (cache.put(entry.sequence(), entry) == null) {
+      cachedBytes += entry.bytes();
     }
   }
 
   /// Evicts all entries from the cache. They will be read again.
-  private void letGo() {
-    long first = held.isEmpty() ? othersFrom : Math.min(othersFrom, held.firstKey());
+  private void evictAll() {
+    long first = cache.isEmpty() ? othersFrom : Math.min(othersFrom, cache.firstKey());
     if (first != NONE) {
-      letGoFrom(first);
+      evictFrom(first);
     }
   }
 
-  private void letGoFrom(long sequence) {
-    Collection<QueueEntry> affectedEntries = held.tailMap(sequence, true).values();
-    affectedEntries.forEach(entry -> heldBytes -= entry.bytes());
+  private void evictFrom(long sequence) {
+    Collection<QueueEntry> affectedEntries = cache.tailMap(sequence, true).values();
+    affectedEntries.forEach(entry -> cachedBytes -= entry.bytes());
     affectedEntries.clear();
     next = sequence;
     behind = true;
@@ -385,11 +386,13 @@ final class Dispatcher {
       leaving.values().removeIf(departure -> departure.isOver(loop.nowMillis()));
     }
     SharedGroup group = tree.group(filter);
-    if (leftBelow != 0 && (group == null || group != left) && remote.isWithoutMembers(filter)) {
-      endLeft();
+    if (orphanedBelow != 0
+        && (group == null || group != orphanedGroup)
+        && remote.isWithoutMembers(filter)) {
+      endOrphanedQueue();
     }
     if (group == null || ending) { // the next member to connect wakes this dispatcher
-      letGo();
+      evictAll();
       return;
     }
     if (!leaving.isEmpty()) {
@@ -400,12 +403,12 @@ final class Dispatcher {
     // A member can gain room at any time, but once it has been skipped for an entry, it must not
     // get a later entry in this scan.
     Set<Subscription> skipped = new HashSet<>();
-    Iterator<QueueEntry> waiting = held.values().iterator();
+    Iterator<QueueEntry> waiting = cache.values().iterator();
     while (waiting.hasNext()) {
       QueueEntry entry = waiting.next();
       if (entry.message().isExpired(loop.nowMillis())) { // [MQTT-3.3.2-5]
         loop.dropped(DropReason.EXPIRED, filter.text(), entry.message(), entry.qos());
-        isDone(entry.sequence());
+        markDone(entry.sequence());
       } else {
         Message message = entry.message();
         Subscription[] all = group.members();
@@ -431,7 +434,7 @@ final class Dispatcher {
         }
       }
       waiting.remove();
-      heldBytes -= entry.bytes();
+      cachedBytes -= entry.bytes();
     }
     if (evictedPayloadBytes != NOT_EVICTED) {
       checkEvicted(group);
@@ -439,7 +442,7 @@ final class Dispatcher {
     if (!hasWaitingEntries()) {
       starved = false;
     }
-    chargeHeld(); // before reading, so that no page is read only to be evicted
+    chargeCache(); // before reading, so that no page is read only to be evicted
     read();
     scheduleRecheck();
   }
@@ -465,7 +468,7 @@ final class Dispatcher {
   }
 
   private boolean hasWaitingEntries() {
-    return !held.isEmpty() || evictedPayloadBytes != NOT_EVICTED;
+    return !cache.isEmpty() || evictedPayloadBytes != NOT_EVICTED;
   }
 
   /// Returns the test for whether a member can take an entry. While memory is scarce, a large
@@ -513,10 +516,10 @@ final class Dispatcher {
             .schedule(
                 () -> {
                   isRecheckScheduled = false;
-                  freshFrom = lookedBelow;
-                  lookedBelow = Math.max(lookedBelow, next);
+                  freshFrom = nextAtLastRecheck;
+                  nextAtLastRecheck = Math.max(nextAtLastRecheck, next);
                   if (othersFrom < freshFrom) {
-                    letGoFrom(othersFrom);
+                    evictFrom(othersFrom);
                   }
                   wake();
                 },
@@ -538,7 +541,7 @@ final class Dispatcher {
     int qos = Math.min(entry.qos(), member.qos); // [MQTT-4.8.2-3]
     member.inTransit++;
     served.put(GroupMember.of(member), member);
-    out.add(entry.sequence());
+    outstanding.add(entry.sequence());
     boolean canReturn = qos == 1 || named;
     if (qos > 0 && member.session().isPersistent() || canReturn && clustered) {
       assigning.add(given);
@@ -549,9 +552,9 @@ final class Dispatcher {
     }
   }
 
-  private void isDone(long sequence) {
+  private void markDone(long sequence) {
     // stays there until the store has removed it, because a page may still contain it
-    out.add(sequence);
+    outstanding.add(sequence);
     if (doneCount == done.length) {
       done = Arrays.copyOf(done, doneCount * 2);
     }
@@ -560,7 +563,7 @@ final class Dispatcher {
 
   private void submit() {
     if (!sending.isEmpty()) {
-      bring(List.copyOf(sending), false);
+      sendToMembers(List.copyOf(sending), false);
       sending.clear();
     }
     if (doneCount > 0) {
@@ -569,7 +572,7 @@ final class Dispatcher {
       loop.lane()
           .submitLater(
               new Command.RemoveShared(filter, queue, sequences),
-              unused -> Arrays.stream(sequences).forEach(out::remove));
+              unused -> Arrays.stream(sequences).forEach(outstanding::remove));
     }
     if (!removing.isEmpty()) {
       List<AssignedEntry> removed = List.copyOf(removing);
@@ -612,21 +615,21 @@ final class Dispatcher {
     for (int i = 0; i < entries.size(); i++) {
       AssignedEntry assignedEntry = entries.get(i);
       if (existed.get(i)) {
-        out.remove(assignedEntry.entry().sequence());
+        outstanding.remove(assignedEntry.entry().sequence());
         removed.add(assignedEntry);
       } else {
         onMissing(assignedEntry);
       }
     }
-    bring(removed, true);
+    sendToMembers(removed, true);
   }
 
   /// Handles an entry that turned out to be no longer in the queue. Other cached entries may be
   /// stale too, so the cache is cleared.
   private void onMissing(AssignedEntry assignedEntry) {
-    out.remove(assignedEntry.entry().sequence());
+    outstanding.remove(assignedEntry.entry().sequence());
     assignedEntry.member().inTransit--;
-    letGo();
+    evictAll();
     wake();
   }
 
@@ -634,7 +637,7 @@ final class Dispatcher {
   ///
   /// @param removed whether the entries have been removed from the queue. If not, they stay there
   ///   until they are acknowledged
-  private void bring(List<AssignedEntry> entries, boolean removed) {
+  private void sendToMembers(List<AssignedEntry> entries, boolean removed) {
     Map<Loop, List<AssignedEntry>> byLoop = new HashMap<>();
     for (AssignedEntry assignedEntry : entries) {
       Loop to = assignedEntry.member().session().loop();
@@ -657,7 +660,7 @@ final class Dispatcher {
       }
     }
     // From now on, the load of the members includes these entries.
-    tell(() -> entries.forEach(transferred -> transferred.member().inTransit--));
+    post(() -> entries.forEach(transferred -> transferred.member().inTransit--));
   }
 
   private void onAssigned(List<AssignedEntry> assigned, List<Long> sequences) {
@@ -674,7 +677,7 @@ final class Dispatcher {
         member.inTransit--;
         takeBack(assignedEntry.entry());
       } else {
-        out.remove(assignedEntry.entry().sequence());
+        outstanding.remove(assignedEntry.entry().sequence());
         if (member.session().isPersistent()) {
           taken.computeIfAbsent(member.session().loop(), absent -> new ArrayList<>()).add(member);
         } else {
@@ -682,13 +685,13 @@ final class Dispatcher {
         }
       }
     }
-    bring(moved, false);
+    sendToMembers(moved, false);
     // The members' load includes these entries only after their loops have handled this batch.
     taken.forEach(
         (to, members) ->
             to.eventLoop()
                 .execute(
-                    () -> tell(() -> members.forEach(subscription -> subscription.inTransit--))));
+                    () -> post(() -> members.forEach(subscription -> subscription.inTransit--))));
     wake();
   }
 
@@ -696,8 +699,8 @@ final class Dispatcher {
     if (!behind
         || reading
         || evictedPayloadBytes != NOT_EVICTED
-        || held.size() > HELD_MAX - PAGE_ENTRIES
-        || heldBytes > HELD_BYTES_MAX - PAGE_BYTES) {
+        || cache.size() > CACHE_ENTRIES_MAX - PAGE_ENTRIES
+        || cachedBytes > CACHE_BYTES_MAX - PAGE_BYTES) {
       return;
     }
     reading = true;
@@ -723,7 +726,7 @@ final class Dispatcher {
     assert loop.inEventLoop();
     long bytes = 0;
     for (QueueEntry entry : page) {
-      if (out.contains(entry.sequence())) {
+      if (outstanding.contains(entry.sequence())) {
         next = entry.sequence() + 1;
       } else {
         takeNext(entry);
@@ -733,7 +736,7 @@ final class Dispatcher {
     // Entries that were added after the page was read may already have been offered.
     behind = page.size() == PAGE_ENTRIES || bytes >= PAGE_BYTES || latest >= next;
     if (earliest < next) { // an entry was inserted before the start of this page
-      letGoFrom(earliest);
+      evictFrom(earliest);
     }
   }
 }

@@ -96,7 +96,7 @@ public final class FlowControl {
   }
 
   void onAcknowledged(Sent sent) {
-    pacer.onAnswer(sent, loop.nowMillis());
+    pacer.onAck(sent, loop.nowMillis());
     window.finish(sent);
   }
 
@@ -107,15 +107,15 @@ public final class FlowControl {
   /// Returns the unacknowledged messages, oldest first.
   public List<InFlight> inFlight(int maxMessages) {
     assert loop.inEventLoop();
-    return window.unacknowledged().stream().limit(maxMessages).map(this::described).toList();
+    return window.unacknowledged().stream().limit(maxMessages).map(this::describe).toList();
   }
 
   /// Whether stuck messages fill the window.
   public boolean isStalled() {
-    return window.inFlight() >= windowMax && described(window.unacknowledged().getLast()).stuck();
+    return window.inFlight() >= windowMax && describe(window.unacknowledged().getLast()).stuck();
   }
 
-  private InFlight described(Sent sent) {
+  private InFlight describe(Sent sent) {
     boolean released = sent.is(State.RELEASED);
     boolean stuck =
         loop.nowMillis() - sent.millis >= STUCK_MILLIS

@@ -138,7 +138,7 @@ public final class GroupMember {
         || outbound.sendOrWait(delivery, qos, retain, member.ids, member, assigned)
             == DeliveryOutcome.DROPPED) {
       // before returning the entry, so that it is not immediately reassigned to this member
-      noteLoad();
+      updateLoad();
       assigned.onNotSent();
     }
   }
@@ -164,7 +164,7 @@ public final class GroupMember {
 
   private void returnCollected() {
     if (returning != null) {
-      noteLoad();
+      updateLoad();
       returning.values().forEach(AssignedEntry::returnTogether);
       returning = null;
     }
@@ -276,10 +276,10 @@ public final class GroupMember {
     if (!groups.contains(filter)) {
       groups.add(filter);
     }
-    noteLoad();
+    updateLoad();
   }
 
-  void noteLoad() {
+  void updateLoad() {
     if (groups.isEmpty() || hasEnded) {
       return;
     }

@@ -15,74 +15,74 @@ package io.relais.broker.outbound;
 /// Owner: the session's loop.
 final class InFlightPacer {
   /// The minimum limit, equal to Mosquitto's in-flight limit.
-  static final int LEAST = 20;
+  static final int LIMIT_MIN = 20;
 
   static final long SILENCE_MILLIS = 1_000;
 
   private static final long INTERVAL_MILLIS_MIN = 250;
-  private static final long HEAD_BYTES = 32; // header size of a typical PUBLISH
+  private static final long HEADER_BYTES = 32; // header size of a typical PUBLISH
 
   /// The number of round trips between latency probes. Probes must be rare, because each probe
   /// pauses sending for one round trip.
   private static final int ROUND_TRIPS_PER_PROBE = 10;
 
   private int sent; // `sent` and `acked` may overflow, because only their difference matters
-  private int answered;
+  private int acked;
   private long sentBytes;
-  private long answeredBytes;
-  private int limit = LEAST;
+  private long ackedBytes;
+  private int limit = LIMIT_MIN;
   private long limitBytes; // applies only beyond `LIMIT_MIN` messages
   private int granted; // raised limit for a client that sends no acks
   private long silentSinceMillis;
 
-  private int answersInInterval;
+  private int acksInInterval;
   private long intervalBeginBytes;
   private long intervalBeginMillis;
 
-  private long lastAnswerMillis;
+  private long lastAckMillis;
   private long latencyMillis;
   private boolean isProbing; // the next message waits until no other message is ahead of it
   private long nextProbeMillis;
 
   /// How many more messages may be sent, provided that they stay within the byte limit.
   int room() {
-    return Math.max(0, Math.max(measuredLimit(), granted) - (sent - answered));
+    return Math.max(0, Math.max(measuredLimit(), granted) - (sent - acked));
   }
 
   /// Whether the measured limit allows another message, ignoring any increase by [#onWaited].
   boolean hasMeasuredRoom() {
-    return sent - answered < measuredLimit();
+    return sent - acked < measuredLimit();
   }
 
   private int measuredLimit() {
     if (isProbing) {
       return 1;
     }
-    return sentBytes - answeredBytes < limitBytes ? limit : LEAST;
+    return sentBytes - ackedBytes < limitBytes ? limit : LIMIT_MIN;
   }
 
   void onSent(Window.Sent message) {
-    if (sent == answered) {
+    if (sent == acked) {
       silentSinceMillis = message.millis;
       isProbing = false;
     }
-    sentBytes += HEAD_BYTES + message.payloadBytes;
+    sentBytes += HEADER_BYTES + message.payloadBytes;
     message.number = ++sent;
     message.bytesSoFar = sentBytes;
   }
 
   /// Called when the client has finished with a message. At QoS 2, that is on PUBCOMP, because many
   /// client libraries pass the message to the application only on PUBREL.
-  void onAnswer(Window.Sent message, long nowMillis) {
-    if (nowMillis != lastAnswerMillis) { // a fast client sends hundreds of acks at once
+  void onAck(Window.Sent message, long nowMillis) {
+    if (nowMillis != lastAckMillis) { // a fast client sends hundreds of acks at once
       measure(message, nowMillis);
     }
-    if (message.bytesSoFar > answeredBytes) {
-      answered = message.number;
-      answeredBytes = message.bytesSoFar;
+    if (message.bytesSoFar > ackedBytes) {
+      acked = message.number;
+      ackedBytes = message.bytesSoFar;
     }
-    limit = Math.max(limit, Math.min(2 * ++answersInInterval, Window.IDS));
-    limitBytes = Math.max(limitBytes, 2 * (answeredBytes - intervalBeginBytes));
+    limit = Math.max(limit, Math.min(2 * ++acksInInterval, Window.IDS));
+    limitBytes = Math.max(limitBytes, 2 * (ackedBytes - intervalBeginBytes));
   }
 
   private void measure(Window.Sent message, long nowMillis) {
@@ -90,13 +90,13 @@ final class InFlightPacer {
     // the round-trip time. Both times are equal for a message that had no other messages ahead of
     // it.
     long roundTripMillis = nowMillis - message.millis;
-    long dueMillis = nowMillis - Math.max(message.millis, lastAnswerMillis);
+    long dueMillis = nowMillis - Math.max(message.millis, lastAckMillis);
     latencyMillis = Math.max(latencyMillis, dueMillis);
-    if (message.number == answered + 1) { // an ack that overtakes others is unusually fast
+    if (message.number == acked + 1) { // an ack that overtakes others is unusually fast
       latencyMillis = Math.min(latencyMillis, roundTripMillis);
     }
     long intervalMillis = Math.max(INTERVAL_MILLIS_MIN, latencyMillis);
-    lastAnswerMillis = nowMillis;
+    lastAckMillis = nowMillis;
     silentSinceMillis = nowMillis;
     granted = 0;
 
@@ -108,9 +108,9 @@ final class InFlightPacer {
     }
     if (nowMillis - intervalBeginMillis >= intervalMillis) {
       intervalBeginMillis = nowMillis;
-      intervalBeginBytes = answeredBytes;
-      answersInInterval = 0;
-      limit = Math.max(LEAST, limit - limit / 4);
+      intervalBeginBytes = ackedBytes;
+      acksInInterval = 0;
+      limit = Math.max(LIMIT_MIN, limit - limit / 4);
       limitBytes -= limitBytes / 4;
     }
   }
@@ -129,6 +129,6 @@ final class InFlightPacer {
   /// How many later messages the client is known to have read. Negative if the client is not known
   /// to have read `message` itself.
   int readSince(Window.Sent message) {
-    return answered - message.number;
+    return acked - message.number;
   }
 }

@@ -272,7 +272,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
   public void onQueued(long epoch, QueueEntry entry) {
     assert loop.inEventLoop();
     if (entry.retain()) {
-      retained.answerNow();
+      retained.sendPendingSuback();
     }
     boolean isQueued = entry.sequence() != QueueEntry.NOT_QUEUED;
     if (!session.isOpen()) {
@@ -332,7 +332,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
   /// memory is available for this session.
   boolean hasMemoryFor(Message message) {
     byte[] payload = message.payload();
-    if (!out.slices(payload.length) || budgets.messages().requestToSend(payload, this)) {
+    if (!out.needsSlicing(payload.length) || budgets.messages().requestToSend(payload, this)) {
       return true;
     }
     waitsForMemory = true;
@@ -341,7 +341,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
 
   /// Like the overload for a message, but copies the delivery's payload only if memory is short.
   private boolean hasMemoryFor(Delivery delivery) {
-    return !out.slices(delivery.payloadBytes())
+    return !out.needsSlicing(delivery.payloadBytes())
         || budgets.messages().hasRoomToSend(delivery.payloadBytes())
         || hasMemoryFor(delivery.message());
   }
@@ -408,7 +408,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
       return DeliveryOutcome.DROPPED;
     }
     timer.onLag();
-    groupMember.noteLoad();
+    groupMember.updateLoad();
     return DeliveryOutcome.QUEUED;
   }
 
@@ -429,7 +429,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
     if (wakeReplays != null) {
       wakeReplays.run();
     }
-    groupMember.noteLoad();
+    groupMember.updateLoad();
   }
 
   private void drainBacklog() {
@@ -535,7 +535,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
         backlog.keep(
             sequence, new Waiting(delivery.message(), qos, retain, ids, member, null, sinceMillis));
       }
-      groupMember.noteLoad();
+      groupMember.updateLoad();
     }
     return outcome;
   }
@@ -552,7 +552,7 @@ public final class Outbound implements Subscriber, MessageMemory.Sender {
       backlog.onAcknowledged(sequence);
       groupMember.onAcknowledged(sequence);
     }
-    groupMember.noteLoad();
+    groupMember.updateLoad();
     if (backlog.size() > 0 || queue.waiting() > 0 || !retained.isDone() || wakeReplays != null) {
       drain();
     }

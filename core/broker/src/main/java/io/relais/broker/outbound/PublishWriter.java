@@ -106,7 +106,7 @@ final class PublishWriter {
     if (v5 && (ids.length > 0 || aliasesMax > 0)) {
       int alias = alias(delivery.topic());
       written =
-          seen.writeOwn(
+          seen.writeCustomized(
               out, qos, retain, dup, packetId, ids, Math.abs(alias), alias > 0, packetBytesMax);
       if (written < 0 && alias < 0 && aliases != null) {
         aliases.remove(delivery.topic()); // the client never received the alias

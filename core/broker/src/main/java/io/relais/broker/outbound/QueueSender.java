@@ -92,7 +92,7 @@ final class QueueSender implements Loop.Buffered {
   }
 
   /// Whether entries that an earlier connection sent are waiting for redelivery.
-  boolean sendsAgain() {
+  boolean isRedelivering() {
     return next < Math.min(sentBelow, knownEnd);
   }
 
@@ -132,7 +132,7 @@ final class QueueSender implements Loop.Buffered {
     timer.onSent(sequence, loop.nowMillis(), entry.message().topic());
     if (!caughtUp || !canSend() || !send(entry)) {
       timer.onLag();
-      outbound.groupMember().noteLoad();
+      outbound.groupMember().updateLoad();
     }
   }
 
@@ -174,7 +174,7 @@ final class QueueSender implements Loop.Buffered {
     if (page.isEmpty()) { // all waiting entries were dropped
       next = Math.max(next, known);
       timer.onAllDropped();
-      outbound.groupMember().noteLoad();
+      outbound.groupMember().updateLoad();
     }
     outbound.drain();
   }
@@ -200,11 +200,11 @@ final class QueueSender implements Loop.Buffered {
       out.writeAck(PacketType.PUBREL, packetId, 0, session.client().version()); // [MQTT-4.3.3-6]
       return true;
     }
-    Verdict verdict = outbound.rights().ofQueued(message.topic(), sequence < inheritedBelow);
+    Verdict verdict = outbound.rights().authorizeQueued(message.topic(), sequence < inheritedBelow);
     if (verdict == Verdict.LATER || verdict == Verdict.FAILED) {
       busy = true;
       if (verdict == Verdict.LATER) {
-        outbound.rights().ask(message.topic(), entry.qos(), this::resumeSending);
+        outbound.rights().queryPolicies(message.topic(), entry.qos(), this::resumeSending);
       }
       return false;
     }
@@ -223,7 +223,7 @@ final class QueueSender implements Loop.Buffered {
     } else {
       outbound.retained().repeatNewer(message, sequence, entry.retain(), entry.subscriptionIds());
     }
-    outbound.groupMember().noteLoad();
+    outbound.groupMember().updateLoad();
     return true;
   }
 

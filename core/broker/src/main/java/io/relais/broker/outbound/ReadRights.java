@@ -53,8 +53,8 @@ public final class ReadRights {
   private volatile boolean hasFailed;
   private Set<SubscriptionFilter> refused = Set.of();
   private @Nullable Review review; // the review in progress
-  private @Nullable String askedTopic;
-  private Verdict askedVerdict = Verdict.DENY;
+  private @Nullable String queriedTopic;
+  private Verdict queriedVerdict = Verdict.DENY;
 
   ReadRights(SessionStatus session, ConnectionControl connection) {
     this.session = session;
@@ -67,7 +67,7 @@ public final class ReadRights {
 
   /// Called when the policies may have changed. Restarts a running review.
   public void onPolicy() {
-    askedTopic = null;
+    queriedTopic = null;
     if (review != null) {
       review.isOutdated = true;
     }
@@ -110,15 +110,15 @@ public final class ReadRights {
   /// Authorizes an entry of the session's queue. The entry's subscription may no longer exist.
   ///
   /// @param isInherited whether the entry was queued before this connection
-  /// @return the verdict. For `LATER`, call [#ask] and then try again
-  public Verdict ofQueued(String topic, boolean isInherited) {
+  /// @return the verdict. For `LATER`, call [#queryPolicies] and then try again
+  public Verdict authorizeQueued(String topic, boolean isInherited) {
     if (holdsBack(topic)
         || isInherited && !session.rulesAlone().mayReceive(session.client(), topic)) {
       return hasFailed ? Verdict.FAILED : Verdict.DENY;
     }
     return isCovered(topic)
         ? Verdict.ALLOW
-        : topic.equals(askedTopic) ? askedVerdict : Verdict.LATER;
+        : topic.equals(queriedTopic) ? queriedVerdict : Verdict.LATER;
   }
 
   /// Checks whether the policies other than the access rules would let the client subscribe to a
@@ -126,9 +126,9 @@ public final class ReadRights {
   ///
   /// @param onDecided the callback to run once the verdict is known. It does not run if a policy
   ///   fails
-  void ask(String topic, int qos, Runnable onDecided) {
+  void queryPolicies(String topic, int qos, Runnable onDecided) {
     int version = session.policyVersion();
-    askOthers(
+    queryOtherPolicies(
         topic,
         qos,
         false,
@@ -137,13 +137,13 @@ public final class ReadRights {
             fail();
             return;
           }
-          askedTopic = version == session.policyVersion() ? topic : null;
-          askedVerdict = verdict;
+          queriedTopic = version == session.policyVersion() ? topic : null;
+          queriedVerdict = verdict;
           onDecided.run();
         });
   }
 
-  private void askOthers(
+  private void queryOtherPolicies(
       String filter, int qos, boolean isBackground, Consumer<Verdict> onVerdict) {
     Consumer<Verdict> later =
         verdict -> session.loop().eventLoop().execute(() -> onVerdict.accept(verdict));
@@ -219,7 +219,7 @@ public final class ReadRights {
     assert review == null;
     if (session.hasOtherPolicies() || isReviewed()) {
       review = new Review(subscriptions, scope, done);
-      review.askNext();
+      review.checkNext();
     } else {
       done.accept(true);
     }
@@ -229,7 +229,7 @@ public final class ReadRights {
     private final Supplier<List<StoredSubscription>> subscriptions;
     private final Scope scope;
     private final Consumer<Boolean> done;
-    private final Iterator<StoredSubscription> left;
+    private final Iterator<StoredSubscription> remaining;
     private final Set<SubscriptionFilter> denied = new HashSet<>();
     private boolean isOutdated;
 
@@ -237,20 +237,20 @@ public final class ReadRights {
       this.subscriptions = subscriptions;
       this.scope = scope;
       this.done = done;
-      this.left =
+      this.remaining =
           subscriptions.get().stream()
               .filter(stored -> scope != Scope.REFUSED || refused.contains(stored.filter()))
               .toList()
               .iterator();
     }
 
-    void askNext() {
+    void checkNext() {
       if (isOutdated) {
         review = null;
         review(subscriptions, scope, done);
-      } else if (left.hasNext()) {
-        StoredSubscription next = left.next();
-        askOthers(
+      } else if (remaining.hasNext()) {
+        StoredSubscription next = remaining.next();
+        queryOtherPolicies(
             next.filter().filter(),
             next.qos(),
             scope != Scope.RESUME,
@@ -274,7 +274,7 @@ public final class ReadRights {
       if (verdict != Verdict.ALLOW) {
         deny(filter);
       }
-      askNext();
+      checkNext();
     }
 
     private void deny(SubscriptionFilter filter) {

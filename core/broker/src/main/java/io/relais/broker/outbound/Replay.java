@@ -40,7 +40,7 @@ public final class Replay {
   /// only roughly sorted.
   private static final long DISORDER_MILLIS = 1_000;
 
-  private static final ReplayPosition NOWHERE = new ReplayPosition(0, 0, 0);
+  private static final ReplayPosition NO_POSITION = new ReplayPosition(0, 0, 0);
 
   private final Streams streams;
   private final SessionStatus session;
@@ -49,7 +49,7 @@ public final class Replay {
   private final Loop loop;
   private final SubscriptionFilter filter;
   private Subscription subscriber;
-  private ReplayPosition position = NOWHERE;
+  private ReplayPosition position = NO_POSITION;
   private String covering = ""; // a stream filter known to cover the replay's filter
   private long storedOffset;
   private boolean storing;
@@ -89,7 +89,7 @@ public final class Replay {
   ///   stored
   /// @return false if there is nothing to do, in which case `placed` does not run
   public boolean place(Runnable placed) {
-    StreamState stream = position.equals(NOWHERE) ? ReplayStart.stream(streams, filter) : null;
+    StreamState stream = position.equals(NO_POSITION) ? ReplayStart.stream(streams, filter) : null;
     ReplayPosition start =
         stream == null ? null : ReplayStart.position(stream, filter, System.currentTimeMillis());
     if (start == null) {

@@ -133,7 +133,7 @@ public final class RetainedSender {
 
   /// Sends the pending SUBACK, if any. Also needed when a queue entry arrives, because the store
   /// delivers a page's entries before the outcome of the command.
-  void answerNow() {
+  void sendPendingSuback() {
     Runnable waiting = suback;
     suback = null;
     if (waiting != null) {
@@ -188,12 +188,12 @@ public final class RetainedSender {
             pageMessages,
             pages -> {
               if (!session.isOpen()) {
-                answerNow();
+                sendPendingSuback();
               } else if (isQueued) { // the read only determines how many filters fit in one page
                 putBack(batch.subList(pages.size(), batch.size()));
                 queue(batch.subList(0, pages.size()).stream().filter(Scan::isWanted).toList());
               } else {
-                answerNow();
+                sendPendingSuback();
                 onPages(batch, pages);
               }
             });
@@ -231,7 +231,7 @@ public final class RetainedSender {
 
   private void queue(List<Scan> batch) {
     if (batch.isEmpty()) { // the client has unsubscribed
-      answerNow();
+      sendPendingSuback();
       continueWith(List.of());
       return;
     }
@@ -243,7 +243,7 @@ public final class RetainedSender {
               new Command.QueueRetained(
                   session.clientId(), session.epoch(), scan.subscription, scan.after),
               outcome -> {
-                answerNow();
+                sendPendingSuback();
                 if (session.isOpen() && outcome instanceof Outcome.RetainedQueued queued) {
                   onQueued(scan, queued, unfinished);
                   if (isLast) {
@@ -253,7 +253,7 @@ public final class RetainedSender {
               });
     }
     if (!remote.isCluster()) {
-      answerNow(); // a loop turn submits its store commands before it writes to sockets
+      sendPendingSuback(); // a loop turn submits its store commands before it writes to sockets
     }
   }
 

@@ -15,7 +15,7 @@ final class SendTimer {
   private final SlowSubscribers slow;
   private long sequence = NONE;
   private long sinceMillis;
-  private long tellMillis; // the elapsed time at which the next report is due
+  private long nextReportMillis; // the elapsed time at which the next report is due
   private String topic = "";
   private boolean lags; // messages are waiting, and `slow` has been notified
 
@@ -34,13 +34,13 @@ final class SendTimer {
     if (sequence == NONE) {
       sequence = sentSequence;
       sinceMillis = sentSinceMillis;
-      tellMillis = slow.thresholdMillis();
+      nextReportMillis = slow.thresholdMillis();
       topic = sentTopic;
       return;
     }
     long took = loop.nowMillis() - sinceMillis;
-    if (took >= tellMillis) { // report now, because the ack may take much longer
-      tellMillis = 2 * took;
+    if (took >= nextReportMillis) { // report now, because the ack may take much longer
+      nextReportMillis = 2 * took;
       slow.onLatency(outbound, took, topic, loop.nowMillis());
     }
   }

@@ -29,7 +29,7 @@ public final class SlowSubscribers {
   /// A subscriber with slow messages.
   private static final class Slow {
     Outbound outbound;
-    long half;
+    long period;
     long worst;
     long worstBefore;
     String topic;
@@ -46,7 +46,7 @@ public final class SlowSubscribers {
   /// A subscriber with waiting messages.
   private static final class Lag {
     final Outbound outbound;
-    long half;
+    long period;
     long waiting; // at the start of the current period
     long sinceMillis;
     long waitingBefore; // at the start of the previous period
@@ -56,7 +56,7 @@ public final class SlowSubscribers {
       this.outbound = outbound;
       this.waiting = waiting;
       this.waitingBefore = waiting;
-      this.half = period;
+      this.period = period;
       this.sinceMillis = nowMillis;
       this.sinceMillisBefore = nowMillis;
     }
@@ -64,16 +64,16 @@ public final class SlowSubscribers {
 
   private long thresholdMillis = Long.MAX_VALUE; // the maximum value disables detection
   private int count = 1;
-  private long halfMillis = 1;
+  private long periodMillis = 1;
   private final Map<String, Slow> slow = new HashMap<>();
   private final ArrayDeque<Lag> lagging = new ArrayDeque<>();
   private long floorMillis; // while `slow` is full, new clients with a lower latency are ignored
-  private long lookedAtMillis;
+  private long lastCheckMillis;
 
   public void limit(SlowLimits limits) {
     thresholdMillis = limits.threshold().isZero() ? Long.MAX_VALUE : limits.threshold().toMillis();
     count = limits.count();
-    halfMillis = Math.max(1, limits.window().toMillis() / 2);
+    periodMillis = Math.max(1, limits.window().toMillis() / 2);
     clear();
   }
 
@@ -106,7 +106,7 @@ public final class SlowSubscribers {
         return;
       }
       entry = new Slow(outbound, topic);
-      entry.half = nowMillis / halfMillis;
+      entry.period = nowMillis / periodMillis;
       slow.put(outbound.clientId(), entry);
     }
     entry.outbound = outbound;
@@ -120,25 +120,25 @@ public final class SlowSubscribers {
   }
 
   private void shift(Slow entry, long nowMillis) {
-    long period = nowMillis / halfMillis;
-    if (period == entry.half) {
+    long period = nowMillis / periodMillis;
+    if (period == entry.period) {
       return;
     }
-    boolean next = period == entry.half + 1;
+    boolean next = period == entry.period + 1;
     entry.worstBefore = next ? entry.worst : 0;
     entry.topicBefore = next ? entry.topic : "";
     entry.worst = 0;
     entry.times = next ? entry.times : 0;
-    entry.half = period;
+    entry.period = period;
   }
 
-  private boolean isOver(Slow entry, long nowMillis) {
-    return nowMillis / halfMillis > entry.half + 1;
+  private boolean isExpired(Slow entry, long nowMillis) {
+    return nowMillis / periodMillis > entry.period + 1;
   }
 
   /// Removes expired entries, or else the fastest entry if its latency is below `tookMillis`.
   private boolean makeRoom(long tookMillis, long nowMillis) {
-    slow.values().removeIf(entry -> isOver(entry, nowMillis));
+    slow.values().removeIf(entry -> isExpired(entry, nowMillis));
     if (slow.size() < 2 * count) {
       floorMillis = 0;
       return true;
@@ -164,16 +164,16 @@ public final class SlowSubscribers {
   /// Watches a session while messages are waiting for it.
   void onLag(Outbound outbound, long nowMillis) {
     long before = outbound.laggingMessages() - 1; // excludes the message that just arrived
-    lagging.add(new Lag(outbound, before, nowMillis / halfMillis, nowMillis));
+    lagging.add(new Lag(outbound, before, nowMillis / periodMillis, nowMillis));
   }
 
   /// Called at each tick of the loop.
   public void tick(long nowMillis) {
     if (lagging.isEmpty() && floorMillis == 0
-        || nowMillis - lookedAtMillis < CHECK_INTERVAL_MILLIS) {
+        || nowMillis - lastCheckMillis < CHECK_INTERVAL_MILLIS) {
       return;
     }
-    lookedAtMillis = nowMillis;
+    lastCheckMillis = nowMillis;
     floorMillis = 0; // reset, because old entries may have expired
     for (int n = Math.min(lagging.size(), CHECK_BATCH_SIZE); n > 0; n--) {
       Lag lag = lagging.remove();
@@ -192,13 +192,13 @@ public final class SlowSubscribers {
     if (!lag.outbound.session().isOpen() || waiting == 0) {
       return false;
     }
-    long period = nowMillis / halfMillis;
-    if (period != lag.half) {
+    long period = nowMillis / periodMillis;
+    if (period != lag.period) {
       lag.waitingBefore = lag.waiting;
       lag.sinceMillisBefore = lag.sinceMillis;
       lag.waiting = waiting;
       lag.sinceMillis = nowMillis;
-      lag.half = period;
+      lag.period = period;
     }
     outbound.reportOldest();
     return true;
@@ -206,7 +206,7 @@ public final class SlowSubscribers {
 
   /// Returns the slowest subscribers, by latency and by growth in the number of waiting messages.
   public List<SlowSubscriber> worst(long nowMillis) {
-    slow.values().removeIf(tracked -> isOver(tracked, nowMillis));
+    slow.values().removeIf(tracked -> isExpired(tracked, nowMillis));
     Map<String, SlowSubscriber> found = new HashMap<>();
     Map<String, Lag> lags = new HashMap<>();
     for (Lag lag : lagging) {
@@ -218,11 +218,12 @@ public final class SlowSubscribers {
       shift(slowEntry.getValue(), nowMillis);
       found.put(
           slowEntry.getKey(),
-          told(slowEntry.getValue(), lags.get(slowEntry.getKey()), slowEntry.getKey(), nowMillis));
+          describe(
+              slowEntry.getValue(), lags.get(slowEntry.getKey()), slowEntry.getKey(), nowMillis));
     }
     lags.entrySet().stream()
         .filter(lagEntry -> !found.containsKey(lagEntry.getKey()))
-        .map(lagEntry -> told(null, lagEntry.getValue(), lagEntry.getKey(), nowMillis))
+        .map(lagEntry -> describe(null, lagEntry.getValue(), lagEntry.getKey(), nowMillis))
         .filter(subscriber -> subscriber.growth() > 0)
         .sorted(Comparator.comparingDouble(SlowSubscriber::growthPerSecond).reversed())
         .limit(count)
@@ -231,7 +232,7 @@ public final class SlowSubscribers {
     return new ArrayList<>(found.values());
   }
 
-  private static SlowSubscriber told(
+  private static SlowSubscriber describe(
       @Nullable Slow entry, @Nullable Lag lag, String clientId, long nowMillis) {
     Outbound known = entry != null ? entry.outbound : lag != null ? lag.outbound : null;
     Outbound outbound = known != null && known.session().isOpen() ? known : null;

@@ -50,7 +50,7 @@ public final class SubscriberAcks {
       // An error code ends the exchange [MQTT-4.3.3-4]. Do not respond during redelivery either:
       // some clients repeat PUBREC after a reconnect, and if they got PUBREL before the redelivered
       // PUBLISH, they would treat that PUBLISH as a new message.
-      if (reasonCode < 0x80 && !queue.sendsAgain()) {
+      if (reasonCode < 0x80 && !queue.isRedelivering()) {
         int code = version.isV5() ? ReasonCode.PACKET_IDENTIFIER_NOT_FOUND.code() : 0;
         out.writeAck(PacketType.PUBREL, packetId, code, version);
       }

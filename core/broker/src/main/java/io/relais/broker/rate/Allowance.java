@@ -9,12 +9,12 @@ import org.jspecify.annotations.Nullable;
 /// Owner: any loop. `connections` and `isEvictionQueued` change only inside atomic operations of
 /// the map that contains this object.
 final class Allowance {
-  final @Nullable Rate connects;
-  final @Nullable Rate messages;
-  final @Nullable Rate messageBytes;
-  final @Nullable Rate subscribes;
+  final @Nullable AtomicTokenBucket connects;
+  final @Nullable AtomicTokenBucket messages;
+  final @Nullable AtomicTokenBucket messageBytes;
+  final @Nullable AtomicTokenBucket subscribes;
   int connections; // number of connections that use this allowance
-  boolean waits; // queued for an eviction check
+  boolean isEvictionQueued; // queued for an eviction check
 
   /// What a bucket limits. Nodes send each other the ordinals of these constants.
   enum Kind {
@@ -33,16 +33,17 @@ final class Allowance {
     this.subscribes = rate(Kind.SUBSCRIBES, limits.subscribes(), loops, report);
   }
 
-  private static @Nullable Rate rate(
+  private static @Nullable AtomicTokenBucket rate(
       Kind kind, long perSecond, int loops, @Nullable ObjLongConsumer<Kind> report) {
     return perSecond == 0
         ? null
-        : new Rate(perSecond, loops, report == null ? null : nanos -> report.accept(kind, nanos));
+        : new AtomicTokenBucket(
+            perSecond, loops, report == null ? null : nanos -> report.accept(kind, nanos));
   }
 
   /// Charges usage that another node has reported.
-  void pay(Kind kind, long nanos, long nowMillis) {
-    Rate rate =
+  void chargeRemote(Kind kind, long nanos, long nowMillis) {
+    AtomicTokenBucket rate =
         switch (kind) {
           case CONNECTS -> connects;
           case MESSAGES -> messages;
@@ -50,22 +51,22 @@ final class Allowance {
           case SUBSCRIBES -> subscribes;
         };
     if (rate != null) {
-      rate.pay(nanos, nowMillis);
+      rate.debit(nanos, nowMillis);
     }
   }
 
   boolean mayConnect(long nowMillis) {
-    return connects == null || connects.take(nowMillis);
+    return connects == null || connects.tryConsume(nowMillis);
   }
 
-  boolean isQuiet(long nowMillis) {
-    return isQuiet(connects, nowMillis)
-        && isQuiet(messages, nowMillis)
-        && isQuiet(messageBytes, nowMillis)
-        && isQuiet(subscribes, nowMillis);
+  boolean isFull(long nowMillis) {
+    return isFull(connects, nowMillis)
+        && isFull(messages, nowMillis)
+        && isFull(messageBytes, nowMillis)
+        && isFull(subscribes, nowMillis);
   }
 
-  private static boolean isQuiet(@Nullable Rate rate, long nowMillis) {
-    return rate == null || rate.isQuiet(nowMillis);
+  private static boolean isFull(@Nullable AtomicTokenBucket rate, long nowMillis) {
+    return rate == null || rate.isFull(nowMillis);
   }
 }

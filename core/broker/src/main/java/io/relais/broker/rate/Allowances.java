@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Limits: at most `namesMax` names. All further names share one allowance. Usage that is waiting
 /// to be sent to the other nodes is capped at [#USED_BYTES_MAX], and any more is discarded.
 final class Allowances {
-  private static final int LOOKED_AT = 4; // eviction candidates checked per lookup
+  private static final int EVICTION_CHECKS_MAX = 4; // eviction candidates checked per lookup
 
   private static final int USED_BYTES_MAX = 4 << 20;
 
@@ -32,7 +32,7 @@ final class Allowances {
   private final long namesMax;
   private final ConcurrentHashMap<String, Allowance> byName = new ConcurrentHashMap<>();
   private final ConcurrentLinkedQueue<Waiting> unused = new ConcurrentLinkedQueue<>();
-  private final Allowance ofOthers;
+  private final Allowance overflow;
   private final boolean shared;
   private final ConcurrentLinkedQueue<Use> used = new ConcurrentLinkedQueue<>();
   private final AtomicInteger usedBytes = new AtomicInteger();
@@ -43,7 +43,7 @@ final class Allowances {
     this.limits = limits;
     this.loops = loops;
     this.namesMax = namesMax;
-    this.ofOthers = new Allowance(limits, loops, null);
+    this.overflow = new Allowance(limits, loops, null);
   }
 
   /// Takes a token for a connection attempt, and returns whether one was available.
@@ -53,7 +53,7 @@ final class Allowances {
     if (name == null || limits.connections() == 0) {
       return true;
     }
-    forget(nowMillis);
+    evictUnused(nowMillis);
     return of(name, nowMillis, 0).mayConnect(nowMillis);
   }
 
@@ -65,7 +65,7 @@ final class Allowances {
         || limits.messages() == 0 && limits.messageBytes() == 0 && limits.subscribes() == 0) {
       return null;
     }
-    forget(nowMillis);
+    evictUnused(nowMillis);
     return of(name, nowMillis, 1);
   }
 
@@ -80,10 +80,10 @@ final class Allowances {
               }
               Allowance allowance = existing == null ? create(name) : existing;
               allowance.connections += connections;
-              await(name, allowance, nowMillis);
+              queueForEviction(name, allowance, nowMillis);
               return allowance;
             });
-    return found == null ? ofOthers : found;
+    return found == null ? overflow : found;
   }
 
   private Allowance create(String name) {
@@ -97,21 +97,21 @@ final class Allowances {
         (unused, allowance) -> {
           if (allowance == held) {
             allowance.connections--;
-            await(name, allowance, nowMillis);
+            queueForEviction(name, allowance, nowMillis);
           }
           return allowance;
         });
   }
 
-  private void await(String name, Allowance allowance, long nowMillis) {
-    if (allowance.connections == 0 && !allowance.waits) {
-      allowance.waits = true;
+  private void queueForEviction(String name, Allowance allowance, long nowMillis) {
+    if (allowance.connections == 0 && !allowance.isEvictionQueued) {
+      allowance.isEvictionQueued = true;
       unused.add(new Waiting(name, nowMillis + 1_000));
     }
   }
 
-  private void forget(long nowMillis) {
-    for (int i = 0; i < LOOKED_AT; i++) {
+  private void evictUnused(long nowMillis) {
+    for (int i = 0; i < EVICTION_CHECKS_MAX; i++) {
       Waiting next = unused.peek();
       if (next == null || nowMillis < next.atMillis || !unused.remove(next)) {
         return;
@@ -119,11 +119,11 @@ final class Allowances {
       byName.computeIfPresent(
           next.name,
           (name, allowance) -> {
-            allowance.waits = false;
-            if (allowance.connections == 0 && allowance.isQuiet(nowMillis)) {
+            allowance.isEvictionQueued = false;
+            if (allowance.connections == 0 && allowance.isFull(nowMillis)) {
               return null;
             }
-            await(name, allowance, nowMillis);
+            queueForEviction(name, allowance, nowMillis);
             return allowance;
           });
     }
@@ -161,8 +161,8 @@ final class Allowances {
   void readUse(ByteReader from, long nowMillis) {
     Allowance.Kind[] kinds = Allowance.Kind.values();
     for (int left = from.variableInt(); left > 0; left--) {
-      forget(nowMillis);
-      of(from.string(), nowMillis, 0).pay(kinds[from.u1()], from.variable(), nowMillis);
+      evictUnused(nowMillis);
+      of(from.string(), nowMillis, 0).chargeRemote(kinds[from.u1()], from.variable(), nowMillis);
     }
   }
 }

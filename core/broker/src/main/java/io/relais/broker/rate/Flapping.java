@@ -21,7 +21,7 @@ public final class Flapping {
   private final List<? extends Executor> loops;
   private final LongSupplier clock;
   private volatile Watching watching; // read once for each connection
-  private volatile BiConsumer<String, Duration> found = (unused, unused2) -> {};
+  private volatile BiConsumer<String, Duration> banCallback = (unused, unused2) -> {};
 
   /// @param clock log time in milliseconds
   public Flapping(FlappingLimits limits, List<? extends Executor> loops, LongSupplier clock) {
@@ -46,7 +46,7 @@ public final class Flapping {
   /// Sets the callback that receives the ID of a client that connects too often, and the duration
   /// of its ban. The callback runs on a loop, so it must not block.
   public void onFound(BiConsumer<String, Duration> ban) {
-    found = ban;
+    banCallback = ban;
   }
 
   /// Call this on any loop after a client has connected.
@@ -61,7 +61,7 @@ public final class Flapping {
         .execute(
             () -> {
               if (current.watches.get(index).onConnected(clientId, clock.getAsLong())) {
-                found.accept(clientId, current.limits.ban());
+                banCallback.accept(clientId, current.limits.ban());
               }
             });
   }

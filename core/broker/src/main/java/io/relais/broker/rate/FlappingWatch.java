@@ -72,11 +72,11 @@ final class FlappingWatch {
       byClientId.remove(clientId);
       return true;
     }
-    forgetOld(nowMillis);
+    evictOld(nowMillis);
     return false;
   }
 
-  private void forgetOld(long nowMillis) {
+  private void evictOld(long nowMillis) {
     Iterator<Times> oldest = byClientId.values().iterator();
     while (oldest.hasNext()) {
       long last = oldest.next().last();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any loop. Limits: see [Allowances].
 public final class Rates {
-  private static final int AWAY_MAX = 100_000; // room for names without a connection
+  private static final int OFFLINE_NAMES_MAX = 100_000; // room for names without a connection
 
   /// The scope that is reported when a tenant's limit is exceeded. All other scopes are names under
   /// `limits.rates`.
@@ -36,7 +36,7 @@ public final class Rates {
     this.loops = loops;
     this.clustered = clustered;
     this.on = !settings.isOff();
-    long names = (long) connectionsMax + AWAY_MAX;
+    long names = (long) connectionsMax + OFFLINE_NAMES_MAX;
     this.clients = new Allowances(settings.client(), 0, names, false);
     this.users = new Allowances(settings.user(), loops, names, clustered);
     this.addresses = new Allowances(settings.address(), loops, names, clustered);

@@ -10,18 +10,18 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: the connection's loop.
 public final class Throttle {
-  private static final Rate[] NONE = {};
+  private static final AtomicTokenBucket[] NONE = {};
   private static final long MILLI_NANOS = 1_000_000;
-  private static final long LEAST_MILLIS = 10; // a shorter pause is not worth the overhead
-  private static final long MOST_MILLIS = 1_000;
+  private static final long PAUSE_MILLIS_MIN = 10; // a shorter pause is not worth the overhead
+  private static final long PAUSE_MILLIS_MAX = 1_000;
 
   private record Held(Allowances from, String name, Allowance allowance) {}
 
   private final int loop;
   private final List<Held> held = new ArrayList<>(4);
-  private Rate[] messages = NONE;
-  private Rate[] messageBytes = NONE;
-  private Rate[] subscribes = NONE;
+  private AtomicTokenBucket[] messages = NONE;
+  private AtomicTokenBucket[] messageBytes = NONE;
+  private AtomicTokenBucket[] subscribes = NONE;
 
   Throttle(int loop) {
     this.loop = loop;
@@ -38,11 +38,12 @@ public final class Throttle {
     subscribes = with(subscribes, allowance.subscribes);
   }
 
-  private static Rate[] with(Rate[] rates, @Nullable Rate more) {
+  private static AtomicTokenBucket[] with(
+      AtomicTokenBucket[] rates, @Nullable AtomicTokenBucket more) {
     if (more == null) {
       return rates;
     }
-    Rate[] all = Arrays.copyOf(rates, rates.length + 1);
+    AtomicTokenBucket[] all = Arrays.copyOf(rates, rates.length + 1);
     all[rates.length] = more;
     return all;
   }
@@ -56,10 +57,10 @@ public final class Throttle {
   /// @return how long to stop reading from the connection, in milliseconds, or 0 to keep reading
   public long onPublish(int bytes, long nowMillis) {
     long nanos = 0;
-    for (Rate rate : messages) {
+    for (AtomicTokenBucket rate : messages) {
       nanos = Math.max(nanos, rate.charge(1, loop, nowMillis));
     }
-    for (Rate rate : messageBytes) {
+    for (AtomicTokenBucket rate : messageBytes) {
       nanos = Math.max(nanos, rate.charge(bytes, loop, nowMillis));
     }
     return nanos == 0 ? 0 : pauseMillis(nanos);
@@ -68,26 +69,26 @@ public final class Throttle {
   /// Checks after a pause whether any bucket is still in debt.
   ///
   /// @return how much longer to pause, in milliseconds, or 0 to resume reading
-  public long moreMillis(long nowMillis) {
+  public long remainingPauseMillis(long nowMillis) {
     long nanos = 0;
-    for (Rate rate : messages) {
-      nanos = Math.max(nanos, rate.owedNanos(nowMillis));
+    for (AtomicTokenBucket rate : messages) {
+      nanos = Math.max(nanos, rate.debtNanos(nowMillis));
     }
-    for (Rate rate : messageBytes) {
-      nanos = Math.max(nanos, rate.owedNanos(nowMillis));
+    for (AtomicTokenBucket rate : messageBytes) {
+      nanos = Math.max(nanos, rate.debtNanos(nowMillis));
     }
     return nanos == 0 ? 0 : pauseMillis(nanos);
   }
 
   private static long pauseMillis(long nanos) {
-    return Math.clamp(nanos / MILLI_NANOS + 1, LEAST_MILLIS, MOST_MILLIS);
+    return Math.clamp(nanos / MILLI_NANOS + 1, PAUSE_MILLIS_MIN, PAUSE_MILLIS_MAX);
   }
 
   /// Takes a token from each bucket for one filter of a SUBSCRIBE. Returns false as soon as a
   /// bucket has no token.
   public boolean maySubscribe(long nowMillis) {
-    for (Rate rate : subscribes) {
-      if (!rate.take(nowMillis)) {
+    for (AtomicTokenBucket rate : subscribes) {
+      if (!rate.tryConsume(nowMillis)) {
         return false;
       }
     }

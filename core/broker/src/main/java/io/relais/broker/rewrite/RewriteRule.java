@@ -17,7 +17,7 @@ public record RewriteRule(Action action, String source, String regex, String des
   public static final int RULES_MAX = 100;
   public static final int REGEX_LENGTH_MAX = 1_024;
 
-  private static final String INVENTED = "x";
+  private static final String SAMPLE_VALUE = "x";
 
   public enum Action {
     PUBLISH,
@@ -83,7 +83,7 @@ public record RewriteRule(Action action, String source, String regex, String des
       if (part instanceof Part.Group(int number) && number > groups) {
         return "uses $%d, but the regular expression has %d groups".formatted(number, groups);
       }
-      example.append(part instanceof Part.Text(String text) ? text : INVENTED);
+      example.append(part instanceof Part.Text(String text) ? text : SAMPLE_VALUE);
     }
     String problem = Topics.problemWithFilter(example.toString());
     return problem == null ? null : "does not produce a valid topic: " + problem;

@@ -311,7 +311,7 @@ public final class Delivery {
     if (length > lengthMax) {
       return -1;
     }
-    boolean copies = !out.slices(payloadLength);
+    boolean copies = !out.needsSlicing(payloadLength);
     int at = out.room(copies ? length : head);
     byte[] to = out.array();
     boolean isOnePiece = copies && frames[form] == payloadArray; // the frame is the received packet
@@ -353,7 +353,7 @@ public final class Delivery {
   /// @param alias the topic alias, or 0 for none
   /// @param aliasIsKnown whether the client already knows the alias, in which case the topic is
   ///   omitted
-  public int writeOwn(
+  public int writeCustomized(
       Outbox out,
       int qos,
       boolean retain,
@@ -380,7 +380,7 @@ public final class Delivery {
     if (length > lengthMax) {
       return -1;
     }
-    boolean copies = !out.slices(payloadLength);
+    boolean copies = !out.needsSlicing(payloadLength);
     int at = out.room(copies ? length : length - payloadLength);
     byte[] to = out.array();
     to[at++] = header(qos, retain, dup);
@@ -416,7 +416,7 @@ public final class Delivery {
   /// Writes a large payload. The payload is copied only if a socket does not accept all of it at
   /// once, and all subscribers then share that copy.
   private void writePayload(Outbox out) {
-    int sent = out.sendStraight(payloadArray, payloadStart, payloadLength);
+    int sent = out.sendDirectly(payloadArray, payloadStart, payloadLength);
     if (sent < payloadLength) {
       out.sendInSlices(message().payload(), sent);
     }

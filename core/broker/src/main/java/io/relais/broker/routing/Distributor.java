@@ -52,7 +52,7 @@ public final class Distributor implements Loop.HandOffs {
   private HandOff[] handOffs = {};
   private Distributor first = this; // its lock and its EarlyRetained are shared by all loops
   private long unpostedBytes;
-  private long behind;
+  private long logPosition;
   private long stamp; // identifies the message that is being merged
 
   public Distributor(Loop loop, Router router, PublishTracing tracing) {
@@ -120,7 +120,7 @@ public final class Distributor implements Loop.HandOffs {
     assert loop.inEventLoop();
     post();
     for (RemoteSubscriber node; (node = sentTo.poll()) != null; ) {
-      node.flush(loop, behind);
+      node.flush(loop, logPosition);
     }
     afterFlush.run();
   }
@@ -199,7 +199,7 @@ public final class Distributor implements Loop.HandOffs {
   /// Makes other nodes deliver the log's messages up to `position` before any message that this
   /// loop sends them from now on.
   public void sendBehind(long position) {
-    behind = Math.max(behind, position);
+    logPosition = Math.max(logPosition, position);
   }
 
   // ---- all loops
@@ -293,7 +293,7 @@ public final class Distributor implements Loop.HandOffs {
   /// @param group the shared group in which one member gets the message, or null to send it to all
   ///   subscribers
   private void send(RemoteSubscriber node, @Nullable SubscriptionFilter group) {
-    if (node.add(loop, behind, delivery, group)) {
+    if (node.add(loop, logPosition, delivery, group)) {
       sentTo.add(node);
       loop.arm();
     }

@@ -28,7 +28,7 @@ final class HandOff {
   private static final int SLOT_BYTES = 32; // per message, in the arrays of a batch
 
   /// A message that is being traced.
-  private record Followed(Message message, MessageTrace trace) {}
+  private record TracedMessage(Message message, MessageTrace trace) {}
 
   /// The messages of one turn.
   private final class Batch implements Runnable {
@@ -36,7 +36,7 @@ final class HandOff {
     int used;
     int count;
     long charged;
-    @Nullable Object[] what; // a Message, a TracedMessage, or null if copied as bytes
+    @Nullable Object[] objects; // a Message, a TracedMessage, or null if copied as bytes
     Route[] routes;
     @Nullable Subscription[] members; // the chosen member of a shared group, or null
     @Nullable String[] publishers;
@@ -46,7 +46,7 @@ final class HandOff {
 
     Batch(int messages, int copiedBytes) {
       bytes = new byte[copiedBytes];
-      what = new Object[messages];
+      objects = new Object[messages];
       routes = new Route[messages];
       members = new Subscription[messages];
       publishers = new String[messages];
@@ -57,7 +57,7 @@ final class HandOff {
 
     void grow() {
       int more = count * 2;
-      what = Arrays.copyOf(what, more);
+      objects = Arrays.copyOf(objects, more);
       routes = Arrays.copyOf(routes, more);
       members = Arrays.copyOf(members, more);
       publishers = Arrays.copyOf(publishers, more);
@@ -81,12 +81,12 @@ final class HandOff {
         } catch (RuntimeException e) { // an error must not hold up later messages
           LOG.error("A message is lost because of an internal error", e);
         }
-        if (what[i] == null) {
+        if (objects[i] == null) {
           start = ends[i];
         }
       }
       to.loop().budgets().ofNode().chargeHandOff(-charged);
-      Arrays.fill(what, 0, count, null);
+      Arrays.fill(objects, 0, count, null);
       Arrays.fill(members, 0, count, null);
       used = 0;
       count = 0;
@@ -106,10 +106,10 @@ final class HandOff {
     /// @param start the message's offset in `bytes`, if it was copied as bytes
     private void deliver(int i, int start) {
       Delivery delivery = to.delivery();
-      Object item = what[i];
+      Object item = objects[i];
       if (item instanceof Message message) {
         delivery.begin(message, to.loop().nowMillis());
-      } else if (item instanceof Followed(Message message, MessageTrace trace)) {
+      } else if (item instanceof TracedMessage(Message message, MessageTrace trace)) {
         delivery.begin(message, to.loop().nowMillis());
         delivery.follow(trace);
       } else {
@@ -133,7 +133,7 @@ final class HandOff {
   private final Loop from;
   private final Distributor to;
   private final AtomicReference<@Nullable Batch> spare = new AtomicReference<>();
-  private @Nullable Batch gathering;
+  private @Nullable Batch currentBatch;
   private int lastCount; // sizes of the last batch, used to size a new batch
   private int lastBytes;
   private int undelivered; // number of batches; counted only if source and target are the same loop
@@ -162,13 +162,13 @@ final class HandOff {
       boolean stored,
       @Nullable Subscription member,
       boolean isForSeveral) {
-    Batch batch = gathering;
+    Batch batch = currentBatch;
     if (batch == null) {
       batch = takeSpare();
       if (batch == null) {
         batch = new Batch(Math.clamp(lastCount, 16, 1024), Math.clamp(lastBytes, 1024, 64 * 1024));
       }
-      gathering = batch;
+      currentBatch = batch;
       undelivered += from == to.loop() ? 1 : 0;
       from.arm();
     }
@@ -186,7 +186,7 @@ final class HandOff {
         || length > (isForSeveral ? COPIED_FOR_SEVERAL_MAX : COPIED_MAX)
         || trace != null) {
       Message message = delivery.message();
-      batch.what[i] = trace == null ? message : new Followed(message, trace);
+      batch.objects[i] = trace == null ? message : new TracedMessage(message, trace);
       batch.charged += message.bytes();
       return message.bytes();
     }
@@ -222,11 +222,11 @@ final class HandOff {
   ///
   /// @return whether there was a batch. If so, the caller must [#wake] the target loop
   boolean post() {
-    Batch batch = gathering;
+    Batch batch = currentBatch;
     if (batch == null) {
       return false;
     }
-    gathering = null;
+    currentBatch = null;
     lastCount = batch.count;
     lastBytes = batch.used;
     to.loop().inbox().add(batch);

@@ -49,9 +49,9 @@ public final class PublishTracing {
     }
     MessageTrace trace = begin(message, route, packetId);
     trace.by(session.client());
-    trace.add("authorization", "allowed", why(session, message));
+    trace.add("authorization", "allowed", explainAuthorization(session, message));
     if (route.refusal() != null) {
-      trace.refused("topic", MessageTrace.Ending.DENIED, route.refusal().why());
+      trace.refused("topic", MessageTrace.Ending.DENIED, route.refusal().detail());
     } else if (route.delayed() != null) {
       String topic = route.delayed().topic();
       trace.queued();
@@ -127,7 +127,8 @@ public final class PublishTracing {
     if (traces.wantsRefused(route.watches())) {
       MessageTrace trace = traces.refused(publish(message, packetId), route.watches());
       trace.by(session.client());
-      trace.refused("authorization", MessageTrace.Ending.DENIED, why(session, message));
+      trace.refused(
+          "authorization", MessageTrace.Ending.DENIED, explainAuthorization(session, message));
     }
   }
 
@@ -145,7 +146,7 @@ public final class PublishTracing {
   }
 
   /// Explains the authorization decision for a published message.
-  public static String why(SessionStatus session, Delivery message) {
+  public static String explainAuthorization(SessionStatus session, Delivery message) {
     Client client = session.client();
     Rules rules = session.rules();
     if (rules == null) {
@@ -155,11 +156,11 @@ public final class PublishTracing {
         rules.onPublish(client, message.topic(), message.qos(), message.retain());
     return decision.allowed() && session.hasOtherPolicies()
         ? OTHER_POLICY
-        : decided(rules, decision, client);
+        : describeDecision(rules, decision, client);
   }
 
   /// Describes the access rule that made a decision.
-  public static String decided(Rules rules, Rules.Decision decision, Client client) {
+  public static String describeDecision(Rules rules, Rules.Decision decision, Client client) {
     List<Rule> all = rules.rules();
     if (decision.index() < 0 && !decision.allowed()) {
       return "no rule matches, so this is denied";

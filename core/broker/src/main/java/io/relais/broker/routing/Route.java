@@ -59,7 +59,7 @@ public record Route(
     boolean isPortable) {
 
   /// The response to a client that publishes to a reserved or invalid topic.
-  public record Refusal(ReasonCode reason, String why) {}
+  public record Refusal(ReasonCode reason, String detail) {}
 
   public boolean hasTopic(byte[] array, int start, int end) {
     return Arrays.equals(topicBytes, 0, topicBytes.length, array, start, end);

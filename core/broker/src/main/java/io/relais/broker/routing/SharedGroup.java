@@ -24,7 +24,7 @@ public final class SharedGroup {
   private final List<Subscription> joined = new ArrayList<>(); // guarded by this
   private volatile Subscription @Nullable [] members = NONE; // null after `joined` has changed
   private volatile int size;
-  private volatile @Nullable Subscription favourite;
+  private volatile @Nullable Subscription stickyMember;
 
   SharedGroup(SubscriptionFilter filter, SharedPolicy policy) {
     this.filter = filter;
@@ -79,8 +79,8 @@ public final class SharedGroup {
     }
     members = null;
     size = joined.size();
-    if (favourite == member) {
-      favourite = null;
+    if (stickyMember == member) {
+      stickyMember = null;
     }
   }
 
@@ -130,10 +130,10 @@ public final class SharedGroup {
       case ROUND_ROBIN -> candidates[Math.floorMod(turn.getAndIncrement(), candidates.length)];
       case RANDOM -> candidates[ThreadLocalRandom.current().nextInt(candidates.length)];
       case STICKY -> {
-        Subscription chosen = favourite;
+        Subscription chosen = stickyMember;
         if (chosen == null || !Arrays.asList(candidates).contains(chosen)) {
           chosen = candidates[ThreadLocalRandom.current().nextInt(candidates.length)];
-          favourite = chosen;
+          stickyMember = chosen;
         }
         yield chosen;
       }

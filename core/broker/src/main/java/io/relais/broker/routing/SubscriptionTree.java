@@ -121,7 +121,7 @@ public final class SubscriptionTree {
   private final Leaf empty;
   private final SharedPolicy policy;
   private final List<Follower> followers = new ArrayList<>(0);
-  private volatile int metersInAll;
+  private volatile int meterCount;
 
   public SubscriptionTree(int loops, SharedPolicy policy) {
     @Nullable SubscriptionList[] none = new SubscriptionList[loops];
@@ -172,7 +172,7 @@ public final class SubscriptionTree {
     TopicMeter[] meters = Arrays.copyOf(leaf.meters, leaf.meters.length + 1);
     meters[leaf.meters.length] = meter;
     put(meter.filter(), leaf.with(meters));
-    metersInAll++;
+    meterCount++;
   }
 
   public synchronized void remove(TopicMeter meter) {
@@ -180,7 +180,7 @@ public final class SubscriptionTree {
     if (leaf != null) {
       TopicMeter[] meters =
           Arrays.stream(leaf.meters).filter(other -> other != meter).toArray(TopicMeter[]::new);
-      metersInAll -= leaf.meters.length - meters.length;
+      meterCount -= leaf.meters.length - meters.length;
       put(meter.filter(), leaf.with(meters));
     }
   }
@@ -371,7 +371,7 @@ public final class SubscriptionTree {
 
   /// Counts a drop in the meters of the topic.
   public void meterDrop(String topic, int row) {
-    if (metersInAll > 0) {
+    if (meterCount > 0) {
       match(
           topic,
           leaf -> {
@@ -383,7 +383,7 @@ public final class SubscriptionTree {
   }
 
   public boolean hasMeters() {
-    return metersInAll > 0;
+    return meterCount > 0;
   }
 
   /// Visits all filters, in no particular order. May be called from any thread.

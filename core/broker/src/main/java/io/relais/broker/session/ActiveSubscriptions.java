@@ -90,7 +90,7 @@ final class ActiveSubscriptions {
     for (StoredSubscription subscription : claimed.subscriptions()) {
       SubscriptionFilter filter = subscription.filter();
       attach(subscription);
-      checkStanding(filter);
+      checkExisting(filter);
       Replay replay = replays.get(filter);
       String position = claimed.owed().get(filter);
       if (replay != null && position != null) {
@@ -249,7 +249,7 @@ final class ActiveSubscriptions {
 
   /// Checks an existing subscription against the current access rules. A subscription that is no
   /// longer allowed is kept, but its messages are not delivered.
-  void checkStanding(SubscriptionFilter filter) {
+  void checkExisting(SubscriptionFilter filter) {
     if (needsChecks(filter)) {
       outbound.rights().checkDelivery(true);
     }

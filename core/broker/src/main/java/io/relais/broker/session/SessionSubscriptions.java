@@ -327,7 +327,7 @@ public final class SessionSubscriptions {
       active.attach(subscription);
       events.subscribed(loop, session.client(), subscription);
       if (settings.narrowsFilters()) {
-        active.checkStanding(subscription.filter());
+        active.checkExisting(subscription.filter());
       } else if (policy.checksDelivery(session.client(), subscription.filter().filter())) {
         outbound.rights().checkDelivery(true);
       }
@@ -355,7 +355,8 @@ public final class SessionSubscriptions {
     Runnable sendResponse =
         () -> {
           if (session.isOpen()) {
-            answer(reasons, withRetained, done.andThen(unused -> requested.forEach(active::begin)));
+            respond(
+                reasons, withRetained, done.andThen(unused -> requested.forEach(active::begin)));
           }
         };
     // A message that is published on another node after the SUBACK must reach this client.
@@ -367,7 +368,7 @@ public final class SessionSubscriptions {
     active.placeReplays(() -> remote.afterAllKnow(durable, loop, sendResponse));
   }
 
-  private void answer(
+  private void respond(
       List<ReasonCode> reasons,
       List<StoredSubscription> withRetained,
       Consumer<List<ReasonCode>> done) {

@@ -38,12 +38,12 @@ public final class SubscribeRequest {
 
   /// The response for one filter.
   private static final class Result {
-    final Packet.Subscription asked;
+    final Packet.Subscription requested;
     ReasonCode reason = ReasonCode.UNSPECIFIED_ERROR;
-    @Nullable String why;
+    @Nullable String reasonString;
 
     Result(Packet.Subscription requested) {
-      this.asked = requested;
+      this.requested = requested;
     }
   }
 
@@ -56,8 +56,8 @@ public final class SubscribeRequest {
   private final List<Packet.Subscribe> packets = new ArrayList<>(1);
   private final int policyVersion; // the version when the first filter was authorized
   private final List<Result> results = new ArrayList<>(); // for the filters of all packets
-  private final List<StoredSubscription> wanted = new ArrayList<>();
-  private final List<Result> ofWanted = new ArrayList<>();
+  private final List<StoredSubscription> candidates = new ArrayList<>();
+  private final List<Result> candidateResults = new ArrayList<>();
   private final Set<String> filtersOfEarlierPackets = new HashSet<>();
   private boolean hasRefusal;
   private int newFilters;
@@ -138,9 +138,9 @@ public final class SubscribeRequest {
         refuse(result, ReasonCode.QUOTA_EXCEEDED, "the client subscribes too fast (limits.rates)");
         continue;
       }
-      ofWanted.add(result);
+      candidateResults.add(result);
       boolean bridged = session.isBridge() && !filter.isShared();
-      wanted.add(
+      candidates.add(
           new StoredSubscription(
               filter,
               passed.qos(),
@@ -174,7 +174,7 @@ public final class SubscribeRequest {
   }
 
   private FilterCheck.@Nullable Passed check(Result result) throws MalformedPacket {
-    Packet.Subscription requested = result.asked;
+    Packet.Subscription requested = result.requested;
     return switch (filterCheck.of(client, parse(requested), requested.qos(), requested.noLocal())) {
       case FilterCheck.Passed passed -> passed;
       case FilterCheck.Refused(ReasonCode reason, String detail) -> {
@@ -185,9 +185,9 @@ public final class SubscribeRequest {
   }
 
   private void refuse(Result result, ReasonCode reason, String detail) {
-    noteRefusal(result.asked.filter(), "subscription-refused", detail);
+    noteRefusal(result.requested.filter(), "subscription-refused", detail);
     result.reason = reason;
-    result.why = detail;
+    result.reasonString = detail;
   }
 
   /// Authorizes and adds the subscriptions.
@@ -195,8 +195,8 @@ public final class SubscribeRequest {
   /// @param done receives one SUBACK per packet, on the loop
   public void run(Consumer<List<Packet>> done) {
     Policy policy = session.status().policy();
-    while (next < wanted.size()) {
-      StoredSubscription subscription = wanted.get(next);
+    while (next < candidates.size()) {
+      StoredSubscription subscription = candidates.get(next);
       Policy.Verdict verdict =
           policy.isOpen()
               ? Policy.Verdict.ALLOW
@@ -218,20 +218,23 @@ public final class SubscribeRequest {
         return;
       }
     }
-    if (wanted.isEmpty()) {
+    if (candidates.isEmpty()) {
       done.accept(subacks());
       return;
     }
     session
         .subscriptions()
         .add(
-            wanted,
+            candidates,
             policyVersion,
             reasonCodes -> {
               for (int i = 0; i < reasonCodes.size(); i++) {
-                ofWanted.get(i).reason = reasonCodes.get(i);
+                candidateResults.get(i).reason = reasonCodes.get(i);
                 if (reasonCodes.get(i) == ReasonCode.QUOTA_EXCEEDED) {
-                  refuse(ofWanted.get(i), reasonCodes.get(i), refused(wanted.get(i).filter()));
+                  refuse(
+                      candidateResults.get(i),
+                      reasonCodes.get(i),
+                      describeQuotaRefusal(candidates.get(i).filter()));
                 }
               }
               if (policyVersion != session.status().policyVersion()) {
@@ -241,7 +244,7 @@ public final class SubscribeRequest {
             });
   }
 
-  private String refused(SubscriptionFilter filter) {
+  private String describeQuotaRefusal(SubscriptionFilter filter) {
     if (filter.kind() == SubscriptionFilter.Kind.EXCLUSIVE) {
       return "another client already has this exclusive subscription";
     }
@@ -260,17 +263,17 @@ public final class SubscribeRequest {
       session.connection().closeUndecided(ConnectionControl.POLICY_FAILED);
       return false;
     }
-    if (verdict == Policy.Verdict.ALLOW || isNarrowed(wanted.get(next).filter())) {
+    if (verdict == Policy.Verdict.ALLOW || isNarrowed(candidates.get(next).filter())) {
       next++;
       return true;
     }
-    Result result = ofWanted.remove(next);
+    Result result = candidateResults.remove(next);
     noteRefusal(
-        wanted.remove(next).filter().text(),
+        candidates.remove(next).filter().text(),
         "subscription-not-authorized",
         "the access rules must allow every topic that this filter matches");
     result.reason = ReasonCode.NOT_AUTHORIZED;
-    result.why = "this client is not allowed to subscribe to this filter";
+    result.reasonString = "this client is not allowed to subscribe to this filter";
     return true;
   }
 
@@ -311,8 +314,8 @@ public final class SubscribeRequest {
       // In MQTT 3.1, SUBACK has no error code. So the SUBACK reports the subscription as granted,
       // but nothing is delivered.
       boolean saysGranted = version == ProtocolVersion.MQTT_3_1 && result.reason.isError();
-      reasons.add(saysGranted ? ReasonCode.granted(result.asked.qos()) : result.reason);
-      reasonString = result.why == null ? reasonString : result.why;
+      reasons.add(saysGranted ? ReasonCode.granted(result.requested.qos()) : result.reason);
+      reasonString = result.reasonString == null ? reasonString : result.reasonString;
     }
     Properties properties =
         version.isV5() && reasonString != null

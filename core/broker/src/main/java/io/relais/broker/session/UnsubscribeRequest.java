@@ -52,14 +52,14 @@ public final class UnsubscribeRequest {
         session.loop(),
         () -> {
           if (session.isOpen()) {
-            session.subscriptions().remove(filters, existed -> answer(existed, done));
+            session.subscriptions().remove(filters, existed -> respond(existed, done));
           }
         });
   }
 
   /// Sends the UNSUBACK once the other nodes know about the change. After the UNSUBACK, no other
   /// node routes a message here for a shared group member that has left.
-  private void answer(List<Boolean> existed, Consumer<Packet> done) {
+  private void respond(List<Boolean> existed, Consumer<Packet> done) {
     remote.afterAllKnow(
         session.isPersistent(),
         session.loop(),

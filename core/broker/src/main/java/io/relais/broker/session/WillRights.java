@@ -38,7 +38,7 @@ final class WillRights {
                           remember(verdict);
                           onVerdict.accept(verdict);
                         }));
-    Verdict verdict = ask(session.otherPolicies(), session, later);
+    Verdict verdict = query(session.otherPolicies(), session, later);
     if (verdict != Verdict.LATER) {
       later.accept(verdict);
     }
@@ -47,11 +47,11 @@ final class WillRights {
   /// Whether the will may be published. Called when the connection ends. If a policy cannot respond
   /// immediately, the last cached decision applies.
   boolean mayPublish(SessionStatus session) {
-    remember(ask(session.policy(), session, BackgroundCheck.CACHE_ONLY));
+    remember(query(session.policy(), session, BackgroundCheck.CACHE_ONLY));
     return !isDenied;
   }
 
-  private Verdict ask(Policy policy, SessionStatus session, BackgroundCheck later) {
+  private Verdict query(Policy policy, SessionStatus session, BackgroundCheck later) {
     return policy.mayPublish(session.client(), topic, qos, retain, later);
   }
 

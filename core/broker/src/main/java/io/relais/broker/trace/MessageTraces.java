@@ -18,44 +18,44 @@ public final class MessageTraces {
   static final int NAMES_CHARS_MAX = 2_048;
   private final Timeline timeline;
   private final ArrayDeque<MessageTrace> ring = new ArrayDeque<>(0);
-  private final int most;
-  private final int ofTick;
-  private int left;
-  private int leftOfRefused;
+  private final int capacity;
+  private final int perTick;
+  private int quotaLeft;
+  private int refusedQuotaLeft;
 
   /// @param capacity the number of messages to keep, or 0 for none
   /// @param perTick how many messages to record between two calls of [#onTick]
   public MessageTraces(Timeline timeline, int capacity, int perTick) {
     this.timeline = timeline;
-    this.most = capacity;
-    this.ofTick = capacity == 0 ? 0 : perTick;
+    this.capacity = capacity;
+    this.perTick = capacity == 0 ? 0 : perTick;
     onTick();
   }
 
   public void onTick() {
-    left = ofTick;
-    leftOfRefused = ofTick;
+    quotaLeft = perTick;
+    refusedQuotaLeft = perTick;
   }
 
   /// Whether the next message should be recorded.
   ///
   /// @param watches the watches on the message's topic
   public boolean wants(Watch[] watches) {
-    return left > 0 || watches.length > 0;
+    return quotaLeft > 0 || watches.length > 0;
   }
 
   /// Like [#wants], but for a message that its client may not publish.
   public boolean wantsRefused(Watch[] watches) {
-    return leftOfRefused > 0 || watches.length > 0;
+    return refusedQuotaLeft > 0 || watches.length > 0;
   }
 
   /// @param payload the array that contains the payload, starting at `payloadStart`
   public MessageTrace begin(
       TracedPublish publish, Watch[] watches, byte[] payload, int payloadStart) {
-    left = Math.max(0, left - 1);
+    quotaLeft = Math.max(0, quotaLeft - 1);
     var trace = new MessageTrace(timeline, publish, watches);
     for (Watch watch : watches) {
-      tell(watch, trace, payload, payloadStart);
+      notifyWatch(watch, trace, payload, payloadStart);
     }
     keep(trace);
     return trace;
@@ -68,7 +68,7 @@ public final class MessageTraces {
   }
 
   public MessageTrace refused(TracedPublish publish, Watch[] watches) {
-    leftOfRefused = Math.max(0, leftOfRefused - 1);
+    refusedQuotaLeft = Math.max(0, refusedQuotaLeft - 1);
     var trace = new MessageTrace(timeline, publish, watches);
     keep(trace);
     return trace;
@@ -77,16 +77,16 @@ public final class MessageTraces {
   private void keep(MessageTrace trace) {
     String publisher = trace.clientId();
     int names = trace.topic().length() + (publisher == null ? 0 : publisher.length());
-    if (most == 0 || names > NAMES_CHARS_MAX) {
+    if (capacity == 0 || names > NAMES_CHARS_MAX) {
       return;
     }
-    if (ring.size() >= most) {
+    if (ring.size() >= capacity) {
       ring.removeFirst();
     }
     ring.addLast(trace);
   }
 
-  private static void tell(Watch watch, MessageTrace trace, byte[] from, int payloadStart) {
+  private static void notifyWatch(Watch watch, MessageTrace trace, byte[] from, int payloadStart) {
     int copied = Math.min(watch.payloadBytesMax(), trace.payloadBytes());
     byte[] payload =
         watch.payloadBytesMax() == 0

@@ -81,12 +81,12 @@ public final class Probe {
         return;
       }
       Packet packet = PacketDecoder.decode(version, sender, array, at, end);
-      String text = PacketText.told(packet, version, Timeline.TEXT_CHARS_MAX);
-      tell(direction, type, length, Timeline.packetId(packet), null, text, null);
+      String text = PacketText.describe(packet, version, Timeline.TEXT_CHARS_MAX);
+      report(direction, type, length, Timeline.packetId(packet), null, text, null);
     } catch (MalformedPacket e) {
       // The connection will find the same error and handle it.
       String text = type + " malformed: " + e.getMessage();
-      tell(direction, type, length, 0, null, text, null);
+      report(direction, type, length, 0, null, text, null);
     }
   }
 
@@ -110,8 +110,8 @@ public final class Probe {
         payloadBytesMax == 0 || !whole && availableBytes == 0
             ? null
             : Arrays.copyOfRange(view.array(), view.payloadStart(), view.payloadStart() + copied);
-    String text = PacketText.told(view, payloadBytes, Timeline.TEXT_CHARS_MAX);
-    tell(direction, PacketType.PUBLISH, length, view.packetId(), topic, text, payload);
+    String text = PacketText.describe(view, payloadBytes, Timeline.TEXT_CHARS_MAX);
+    report(direction, PacketType.PUBLISH, length, view.packetId(), topic, text, payload);
   }
 
   /// Returns a copy of the available part of a packet, with the Remaining Length adjusted to match.
@@ -130,7 +130,7 @@ public final class Probe {
     return truncated;
   }
 
-  private void tell(
+  private void report(
       Direction direction,
       PacketType type,
       int bytes,
@@ -155,10 +155,10 @@ public final class Probe {
     if (!Timeline.isControl(type)) {
       timeline.watched(entry); // control packets are already in the ring for all clients
     }
-    tell(entry);
+    report(entry);
   }
 
-  public void tell(TimelineEntry entry) {
+  public void report(TimelineEntry entry) {
     for (Watch watch : watches) {
       watch.told().accept(entry);
     }

@@ -28,20 +28,20 @@ public final class Timeline {
   /// A ring buffer of the newest entries. It grows until it reaches its capacity.
   private static final class Ring {
     private final ArrayList<TimelineEntry> entries = new ArrayList<>(0);
-    private final int most;
+    private final int capacity;
     private int next;
 
     Ring(int capacity) {
-      this.most = capacity;
+      this.capacity = capacity;
     }
 
     void add(TimelineEntry entry) {
-      if (entries.size() < most) {
+      if (entries.size() < capacity) {
         entries.add(entry);
         return;
       }
       entries.set(next, entry);
-      next = (next + 1) % most;
+      next = (next + 1) % capacity;
     }
   }
 
@@ -110,7 +110,7 @@ public final class Timeline {
             bytes,
             packetId(packet),
             null,
-            PacketText.told(packet, version, TEXT_CHARS_MAX),
+            PacketText.describe(packet, version, TEXT_CHARS_MAX),
             null));
   }
 

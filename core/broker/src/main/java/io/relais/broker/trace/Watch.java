@@ -21,7 +21,7 @@ public record Watch(
     int payloadBytesMax,
     Consumer<TimelineEntry> told) {
 
-  boolean isOf(String otherId, @Nullable String otherName, SocketAddress from) {
+  boolean matches(String otherId, @Nullable String otherName, SocketAddress from) {
     return otherId.equals(clientId)
         || username != null && username.equals(otherName)
         || address != null && address.contains(from);

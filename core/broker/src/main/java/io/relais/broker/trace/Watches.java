@@ -14,27 +14,27 @@ import org.jspecify.annotations.Nullable;
 public final class Watches {
   public static final Watch[] NONE = {};
 
-  private volatile Watch[] now = NONE;
+  private volatile Watch[] current = NONE;
 
   public synchronized void add(Watch watch) {
-    Watch[] more = Arrays.copyOf(now, now.length + 1);
-    more[now.length] = watch;
-    now = more;
+    Watch[] more = Arrays.copyOf(current, current.length + 1);
+    more[current.length] = watch;
+    current = more;
   }
 
   public synchronized void remove(Watch watch) {
-    now = Arrays.stream(now).filter(other -> !other.equals(watch)).toArray(Watch[]::new);
+    current = Arrays.stream(current).filter(other -> !other.equals(watch)).toArray(Watch[]::new);
   }
 
   public boolean isEmpty() {
-    return now.length == 0;
+    return current.length == 0;
   }
 
   /// The watches that include this client.
   public Watch[] of(String clientId, @Nullable String username, SocketAddress address) {
     List<Watch> found = new ArrayList<>(1);
-    for (Watch watch : now) {
-      if (watch.isOf(clientId, username, address)) {
+    for (Watch watch : current) {
+      if (watch.matches(clientId, username, address)) {
         found.add(watch);
       }
     }

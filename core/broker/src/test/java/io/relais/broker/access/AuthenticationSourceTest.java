@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 class AuthenticationSourceTest {
   @Test
   @SuppressWarnings("NullAway") // the null client is never accessed
-  void a_source_that_implements_neither_form_of_authenticate_lets_nobody_in() {
+  void a_source_that_implements_neither_authenticate_method_refuses_all_clients() {
     AuthenticationSource unfinished = () -> "unfinished";
     List<Answer> answers = new ArrayList<>();
 

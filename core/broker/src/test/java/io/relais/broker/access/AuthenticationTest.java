@@ -33,25 +33,25 @@ class AuthenticationTest {
   @TempDir Path folder;
 
   @Test
-  void without_sources_credentials_are_ignored_and_name_nobody() throws Exception {
+  void without_sources_credentials_are_ignored_and_the_client_is_anonymous() throws Exception {
     var none = new Authentication(List.of());
 
-    assertThat(ask(none, true, "ann", "anything")).isEqualTo(new Answer.Accept(null));
-    assertThat(ask(none, true, null, null)).isEqualTo(new Answer.Accept(null));
+    assertThat(logIn(none, true, "ann", "anything")).isEqualTo(new Answer.Accept(null));
+    assertThat(logIn(none, true, null, null)).isEqualTo(new Answer.Accept(null));
   }
 
   @Test
-  void a_listener_whose_sources_are_not_in_place_refuses_for_maintenance() throws Exception {
+  void a_listener_whose_sources_are_not_ready_refuses_for_maintenance() throws Exception {
     var chain = new Authentication(List.of());
     chain.change(List.of(), Map.of("older", List.of()));
 
-    assertThat(ask(chain, true, "ann", "x")).isSameAs(Answer.LISTENER_OPENING);
+    assertThat(logIn(chain, true, "ann", "x")).isSameAs(Answer.LISTENER_OPENING);
     assertThat(chain.isOpening("newer")).isTrue();
     assertThat(chain.isOpening("older")).isFalse();
   }
 
   @Test
-  void the_text_of_a_refusal_does_not_make_it_one_for_maintenance() {
+  void a_refusal_with_the_same_text_does_not_count_as_a_maintenance_refusal() {
     Answer.Refuse opening = Answer.LISTENER_OPENING;
 
     assertThat(opening.isForMaintenance()).isTrue();
@@ -59,54 +59,54 @@ class AuthenticationTest {
   }
 
   @Test
-  void anonymous_is_refused_as_not_authorized_where_the_listener_says_so() throws Exception {
-    assertThat(reason(ask(new Authentication(List.of()), false, null, null)))
+  void anonymous_clients_are_not_authorized_if_the_listener_forbids_them() throws Exception {
+    assertThat(reason(logIn(new Authentication(List.of()), false, null, null)))
         .isEqualTo(ReasonCode.NOT_AUTHORIZED);
-    assertThat(reason(ask(new Authentication(List.of()), false, "ann", "x")))
+    assertThat(reason(logIn(new Authentication(List.of()), false, "ann", "x")))
         .isEqualTo(ReasonCode.NOT_AUTHORIZED);
   }
 
   @Test
-  void with_users_the_right_password_is_accepted_and_any_other_refused_even_where_anonymous_may()
+  void only_the_correct_password_is_accepted_even_if_anonymous_clients_are_allowed()
       throws Exception {
     try (var passwords = new Passwords("test-", 1)) {
       BuiltInUsers file = users("ann", "secret", passwords);
       var chain = new Authentication(List.of(file));
 
-      assertThat(ask(chain, true, "ann", "secret"))
+      assertThat(logIn(chain, true, "ann", "secret"))
           .isEqualTo(new Answer.Accept("ann", Grant.FILE_USER));
       for (String[] wrong :
           new String[][] {{"ann", "Secret"}, {"ann", ""}, {"bob", "secret"}, {"ann", null}}) {
-        assertThat(reason(ask(chain, true, wrong[0], wrong[1])))
+        assertThat(reason(logIn(chain, true, wrong[0], wrong[1])))
             .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
       }
-      assertThat(ask(chain, true, null, null)).isEqualTo(new Answer.Accept(null));
-      assertThat(reason(ask(chain, false, null, null))).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+      assertThat(logIn(chain, true, null, null)).isEqualTo(new Answer.Accept(null));
+      assertThat(reason(logIn(chain, false, null, null))).isEqualTo(ReasonCode.NOT_AUTHORIZED);
     }
   }
 
   @Test
-  void a_file_that_changed_counts_for_later_log_ins() throws Exception {
+  void a_changed_password_file_applies_to_later_logins() throws Exception {
     try (var passwords = new Passwords("test-", 1)) {
       BuiltInUsers file = users("ann", "secret", passwords);
       var chain = new Authentication(List.of(file));
-      ask(chain, true, "ann", "secret");
+      logIn(chain, true, "ann", "secret");
 
       write("bob", "word");
 
       long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-      Answer answer = ask(chain, true, "bob", "word");
+      Answer answer = logIn(chain, true, "bob", "word");
       while (!(answer instanceof Answer.Accept) && System.nanoTime() < deadline) {
-        answer = ask(chain, true, "bob", "word");
+        answer = logIn(chain, true, "bob", "word");
       }
       assertThat(answer).isEqualTo(new Answer.Accept("bob", Grant.FILE_USER));
-      assertThat(reason(ask(chain, true, "ann", "secret")))
+      assertThat(reason(logIn(chain, true, "ann", "secret")))
           .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     }
   }
 
   @Test
-  void a_line_that_is_no_user_is_named_with_its_number() throws Exception {
+  void an_invalid_line_is_reported_with_its_number() throws Exception {
     Path file = folder.resolve("users");
     Files.writeString(file, "# users\nann:plain\n");
 
@@ -118,19 +118,18 @@ class AuthenticationTest {
   }
 
   @Test
-  void a_stored_user_makes_wrong_credentials_refused_from_its_first_moment_to_its_last()
-      throws Exception {
+  void wrong_credentials_are_refused_exactly_while_a_stored_user_exists() throws Exception {
     State state = State.open(new HeapTables(), new NoEffects(), restored -> {});
     try (var passwords = new Passwords("test-", 1)) {
       var users = new BuiltInUsers(null, state.users(), passwords);
       var chain = new Authentication(List.of(users));
-      Answer before = ask(chain, true, "bob", "any");
+      Answer before = logIn(chain, true, "bob", "any");
       state.apply(new Command.PutUser("ann", hash("secret")), 1);
 
-      Answer right = ask(chain, true, "ann", "secret");
-      Answer wrong = ask(chain, true, "ann", "any");
-      Answer unknown = ask(chain, true, "bob", "any");
-      Answer anonymous = ask(chain, true, null, null);
+      Answer right = logIn(chain, true, "ann", "secret");
+      Answer wrong = logIn(chain, true, "ann", "any");
+      Answer unknown = logIn(chain, true, "bob", "any");
+      Answer anonymous = logIn(chain, true, null, null);
       state.apply(new Command.DropUser("ann"), 1);
 
       assertThat(before).isEqualTo(new Answer.Accept(null));
@@ -138,12 +137,12 @@ class AuthenticationTest {
       assertThat(reason(wrong)).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
       assertThat(reason(unknown)).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
       assertThat(anonymous).isEqualTo(new Answer.Accept(null));
-      assertThat(ask(chain, true, "ann", "any")).isEqualTo(new Answer.Accept(null));
+      assertThat(logIn(chain, true, "ann", "any")).isEqualTo(new Answer.Accept(null));
     }
   }
 
   @Test
-  void users_of_the_file_and_of_the_state_log_in_side_by_side_and_the_file_comes_first()
+  void file_users_and_stored_users_can_both_log_in_and_the_file_takes_precedence()
       throws Exception {
     State state = State.open(new HeapTables(), new NoEffects(), restored -> {});
     state.apply(new Command.PutUser("ann", hash("stored")), 1);
@@ -153,24 +152,24 @@ class AuthenticationTest {
       var users = new BuiltInUsers(file, state.users(), passwords);
       var chain = new Authentication(List.of(users));
 
-      assertThat(ask(chain, true, "bob", "bobs"))
+      assertThat(logIn(chain, true, "bob", "bobs"))
           .isEqualTo(new Answer.Accept("bob", Grant.STORED_USER));
-      assertThat(ask(chain, true, "ann", "filed"))
+      assertThat(logIn(chain, true, "ann", "filed"))
           .isEqualTo(new Answer.Accept("ann", Grant.FILE_USER));
-      assertThat(reason(ask(chain, true, "ann", "stored")))
+      assertThat(reason(logIn(chain, true, "ann", "stored")))
           .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     }
   }
 
   @Test
-  void a_stored_hash_that_cannot_be_read_lets_nobody_in() throws Exception {
+  void an_unreadable_stored_hash_refuses_the_login() throws Exception {
     State state = State.open(new HeapTables(), new NoEffects(), restored -> {});
     state.apply(new Command.PutUser("ann", "plain"), 1);
     try (var passwords = new Passwords("test-", 1)) {
       var users = new BuiltInUsers(null, state.users(), passwords);
       var chain = new Authentication(List.of(users));
 
-      assertThat(reason(ask(chain, true, "ann", "plain")))
+      assertThat(reason(logIn(chain, true, "ann", "plain")))
           .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     }
   }
@@ -184,7 +183,7 @@ class AuthenticationTest {
       "$7$101$F3xSHEw7lodzapnk$AkZC9jcab42hhEhLVApMWFBMySKk8vakI47SqOiGDqGCw9hb7OlQh0J9bvFStgJXpylDQnkcwDwaUOragZZD9g==";
 
   @Test
-  void hashes_of_mosquitto_are_checked_and_those_of_the_state_renewed_once_the_password_is_right()
+  void stored_mosquitto_hashes_are_verified_and_rehashed_after_a_successful_login()
       throws Exception {
     State state = State.open(new HeapTables(), new NoEffects(), restored -> {});
     state.apply(new Command.PutUser("ann", SHA_512), 1);
@@ -196,18 +195,18 @@ class AuthenticationTest {
       users.hashWith(HashAlgorithm.ARGON2ID, rehashing);
       var chain = new Authentication(List.of(users));
 
-      assertThat(reason(ask(chain, true, "ann", "bobspass")))
+      assertThat(reason(logIn(chain, true, "ann", "bobspass")))
           .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
       assertThat(renewed).isEmpty();
       for (String name : List.of("ann", "bob")) {
-        assertThat(ask(chain, true, name, name + "spass")).isInstanceOf(Answer.Accept.class);
+        assertThat(logIn(chain, true, name, name + "spass")).isInstanceOf(Answer.Accept.class);
         Command.ChangeUser change =
             Objects.requireNonNull(renewed.poll(20, TimeUnit.SECONDS), "no new hash");
         assertThat(change.username()).isEqualTo(name);
         assertThat(change.passwordHash()).startsWith("$argon2id$");
         state.apply(change, 1);
-        assertThat(ask(chain, true, name, name + "spass")).isInstanceOf(Answer.Accept.class);
-        assertThat(reason(ask(chain, true, name, "other")))
+        assertThat(logIn(chain, true, name, name + "spass")).isInstanceOf(Answer.Accept.class);
+        assertThat(reason(logIn(chain, true, name, "other")))
             .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
       }
     }
@@ -228,18 +227,18 @@ class AuthenticationTest {
         "$argon2id$nonsense|is not an Argon2id hash",
         "$argon2id$v=19$m=4194304,t=2,p=1$c2FsdHNhbHQ$aGFzaGhhc2g|needs more than 262144 KiB",
       })
-  void a_hash_that_cannot_be_checked_is_known_without_a_password(String hash, String problem) {
+  void an_invalid_hash_is_detected_without_a_password(String hash, String problem) {
     assertThat(Passwords.problemWithHash(hash)).startsWith(problem);
   }
 
   @Test
-  void a_password_file_may_hold_hashes_of_mosquitto() throws Exception {
+  void a_password_file_may_contain_mosquitto_hashes() throws Exception {
     Path file = Files.writeString(folder.resolve("mosquitto"), "bob:" + PBKDF2 + "\n");
     State empty = State.open(new HeapTables(), new NoEffects(), restored -> {});
     try (var passwords = new Passwords("test-", 1)) {
       var users = new BuiltInUsers(new PasswordFile(file), empty.users(), passwords);
 
-      assertThat(ask(new Authentication(List.of(users)), true, "bob", "bobspass"))
+      assertThat(logIn(new Authentication(List.of(users)), true, "bob", "bobspass"))
           .isEqualTo(new Answer.Accept("bob", Grant.FILE_USER));
     }
   }
@@ -266,7 +265,7 @@ class AuthenticationTest {
     return answer instanceof Answer.Refuse(ReasonCode reason, String _) ? reason : null;
   }
 
-  private static Answer ask(
+  private static Answer logIn(
       Authentication chain,
       boolean anonymousAllowed,
       @Nullable String username,

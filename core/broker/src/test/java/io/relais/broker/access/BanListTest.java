@@ -44,12 +44,12 @@ class BanListTest {
         "*aab, aaaaab, true",
         "a*b, a*b, true",
       })
-  void a_pattern_takes_in_all_of_a_text(String pattern, String text, boolean matches) {
+  void a_pattern_must_match_the_whole_string(String pattern, String text, boolean matches) {
     assertThat(BanList.matches(pattern, text)).isEqualTo(matches);
   }
 
   @Test
-  void a_ban_holds_until_its_end() {
+  void a_ban_applies_until_it_expires() {
     BanList bans = new BanList(List.of(new Ban(Kind.CLIENT, "a", 2_000)));
     Client client = client("a", null, "192.0.2.1");
 
@@ -58,7 +58,7 @@ class BanListTest {
   }
 
   @Test
-  void an_address_is_the_same_in_each_way_to_write_it() {
+  void different_notations_of_an_address_give_equal_bans() {
     assertThat(Ban.of(Kind.ADDRESS, "::ffff:192.0.2.1", NOW))
         .isEqualTo(Ban.of(Kind.ADDRESS, "192.0.2.1/32", NOW));
     assertThat(Ban.of(Kind.ADDRESS, "2001:DB8:0::1", NOW))
@@ -66,7 +66,7 @@ class BanListTest {
   }
 
   @Test
-  void what_is_no_address_or_too_long_a_pattern_is_said() {
+  void an_invalid_address_or_an_overlong_pattern_is_rejected() {
     assertThatThrownBy(() -> Ban.of(Kind.ADDRESS, "10.0.0.0/99", NOW))
         .hasMessageContaining("'10.0.0.0/99' is not an address range");
     assertThatThrownBy(() -> Ban.of(Kind.CLIENT_PATTERN, "x".repeat(257), NOW))
@@ -74,7 +74,7 @@ class BanListTest {
   }
 
   @Test
-  void a_client_without_an_address_is_banned_by_its_names_only() {
+  void address_bans_do_not_apply_to_a_client_without_an_address() {
     BanList bans = new BanList(List.of(Ban.of(Kind.ADDRESS, "0.0.0.0/0", Long.MAX_VALUE)));
     SocketAddress nowhere = InetSocketAddress.createUnresolved("", 0);
 
@@ -82,7 +82,7 @@ class BanListTest {
   }
 
   @Test
-  void it_finds_what_a_naive_list_finds() {
+  void lookups_agree_with_a_naive_implementation() {
     long first = System.nanoTime();
     for (long seed = first; seed < first + 2_000; seed++) {
       var random = new Random(seed);
@@ -100,7 +100,7 @@ class BanListTest {
 
         assertThat(found)
             .as("seed %d: %s by %s", seed, client, all)
-            .isEqualTo(all.stream().anyMatch(ban -> holds(ban, client)));
+            .isEqualTo(all.stream().anyMatch(ban -> applies(ban, client)));
       }
     }
   }
@@ -154,7 +154,7 @@ class BanListTest {
   }
 
   /// A naive reference implementation of whether a ban applies to a client.
-  private static boolean holds(Ban ban, Client client) {
+  private static boolean applies(Ban ban, Client client) {
     if (ban.untilMillis() <= NOW) {
       return false;
     }

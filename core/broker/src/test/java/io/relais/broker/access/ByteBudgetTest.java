@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class ByteBudgetTest {
   @Test
-  void what_does_not_fit_is_refused_and_takes_nothing() {
+  void a_request_over_the_budget_is_refused_and_reserves_nothing() {
     ByteBudget budget = new ByteBudget(100);
 
     assertThat(budget.take(60)).isTrue();
@@ -17,7 +17,7 @@ class ByteBudgetTest {
   }
 
   @Test
-  void what_is_given_back_can_be_taken_again() {
+  void released_bytes_can_be_reserved_again() {
     ByteBudget budget = new ByteBudget(100);
     assertThat(budget.take(100)).isTrue();
 

@@ -33,14 +33,14 @@ class ClientIdPatternTest {
     "%u, %u, %u, true",
     "%u, bob, %u, false",
   })
-  void a_user_uses_the_client_ids_that_the_pattern_names(
+  void a_user_may_use_only_client_ids_that_match_the_pattern(
       String pattern, String clientId, @Nullable String username, boolean matches) {
     assertThat(ClientIdPattern.matches(pattern, clientId, username)).isEqualTo(matches);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "*a", "a*b", "**", "%c", "a-%c"})
-  void a_pattern_that_would_not_do_what_it_seems_to_is_refused(String pattern) {
+  void a_misleading_pattern_is_rejected(String pattern) {
     assertThat(ClientIdPattern.problem(pattern)).isNotNull();
   }
 }

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class FairBudgetTest {
   @Test
-  void an_address_gets_as_much_as_it_leaves_to_others_so_one_that_comes_new_finds_room() {
+  void an_address_gets_at_most_what_it_leaves_free_so_a_new_address_finds_room() {
     var budget = new FairBudget(100);
 
     assertThat(takenBy(budget, "a")).isEqualTo(50);

@@ -25,7 +25,7 @@ class FilterPatternTest {
   private static final List<String> TOPICS = all(List.of("a", "b", "c", "$s"), 4);
 
   @Test
-  void a_pattern_takes_in_the_topics_that_its_filter_does() {
+  void a_pattern_matches_the_same_topics_as_its_filter() {
     for (String rule : FILTERS) {
       for (String topic : TOPICS) {
         assertThat(pattern(rule).matches(topic))
@@ -37,7 +37,7 @@ class FilterPatternTest {
 
   @Test
   @Tag("modules")
-  void a_pattern_covers_a_filter_if_it_takes_in_all_of_its_topics() {
+  void a_pattern_covers_a_filter_if_it_matches_all_of_its_topics() {
     for (String rule : FILTERS) {
       for (String filter : FILTERS) {
         boolean all = true;
@@ -54,7 +54,7 @@ class FilterPatternTest {
 
   @Test
   @Tag("modules")
-  void a_pattern_overlaps_a_filter_if_both_take_in_some_topic() {
+  void a_pattern_overlaps_a_filter_if_some_topic_matches_both() {
     for (String rule : FILTERS) {
       for (String filter : FILTERS) {
         boolean anyMatch = false;
@@ -79,7 +79,7 @@ class FilterPatternTest {
     "dev/%c, dev/a/b, a/b, false",
     "%c/#, $SYS/broker, $SYS, false",
   })
-  void names_are_text_whatever_is_in_them(
+  void special_characters_in_a_client_id_are_not_interpreted(
       String rule, String filter, String clientId, boolean expected) {
     FilterPattern pattern = FilterPattern.of(rule, client(clientId, "user"));
 
@@ -87,7 +87,7 @@ class FilterPatternTest {
   }
 
   @Test
-  void a_rule_that_names_the_user_is_not_for_anonymous_clients() {
+  void a_rule_with_the_username_placeholder_does_not_apply_to_anonymous_clients() {
     assertThat(FilterPattern.of("dev/%u", client("one", null))).isNull();
   }
 

@@ -27,8 +27,8 @@ class ForwardingTest {
         "CloudFront-Viewer-Address",
         "X-NginX-Proxy"
       })
-  void any_header_of_a_proxy_is_a_sign(String name) {
-    assertThat(Forwarding.isShown(true, List.of("Host", name), "localhost")).isTrue();
+  void any_proxy_header_indicates_forwarding(String name) {
+    assertThat(Forwarding.looksProxied(true, List.of("Host", name), "localhost")).isTrue();
   }
 
   @ParameterizedTest
@@ -44,8 +44,9 @@ class ForwardingTest {
     "'', true",
     ", true"
   })
-  void so_is_the_name_of_another_machine(@Nullable String host, boolean isForwarded) {
-    assertThat(Forwarding.isShown(true, List.of("Host", "Origin", "Upgrade"), host))
+  void a_host_header_that_names_another_machine_indicates_forwarding(
+      @Nullable String host, boolean isForwarded) {
+    assertThat(Forwarding.looksProxied(true, List.of("Host", "Origin", "Upgrade"), host))
         .isEqualTo(isForwarded);
   }
 

@@ -19,7 +19,7 @@ class GrantTest {
   }
 
   @Test
-  void what_never_ends_does_not_end_in_log_time_either() {
+  void a_grant_without_expiry_never_expires_in_log_time() {
     assertThat(Grant.NONE.endsAtLogMillis(UNIX + 86_400_000, UNIX)).isEqualTo(Long.MAX_VALUE);
     assertThat(Grant.NONE.endsAtLogMillis(0, UNIX)).isEqualTo(Long.MAX_VALUE);
   }

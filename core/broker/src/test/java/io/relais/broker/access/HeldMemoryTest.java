@@ -16,7 +16,7 @@ class HeldMemoryTest {
   }
 
   @Test
-  void in_a_rush_it_is_the_newcomer_who_must_go() {
+  void the_new_holder_is_evicted_if_no_other_has_timed_out() {
     assertThat(memory.hold(holder("first"), 50)).isTrue();
     assertThat(memory.hold(holder("second"), 50)).isTrue();
 
@@ -27,7 +27,7 @@ class HeldMemoryTest {
   }
 
   @Test
-  void a_holder_whose_time_is_over_makes_room_for_a_client_of_another_loop() {
+  void a_timed_out_holder_is_evicted_for_a_client_of_another_loop() {
     var budget = new HeldMemory.Budget(100);
     var first = new HeldMemory(budget, () -> nanos);
     var second = new HeldMemory(budget, () -> nanos);
@@ -45,11 +45,11 @@ class HeldMemoryTest {
   }
 
   @Test
-  void who_began_first_makes_room_once_it_had_its_time() {
+  void the_oldest_holder_is_evicted_after_the_timeout() {
     HeldMemory.Holder steady = holder("steady");
     memory.hold(steady, 40);
     memory.hold(holder("stuck"), 40);
-    memory.beginAnew(steady);
+    memory.restartTimeout(steady);
     nanos += HeldMemory.TIMEOUT_NANOS;
 
     assertThat(memory.hold(holder("new"), 50)).isTrue();
@@ -59,7 +59,7 @@ class HeldMemoryTest {
   }
 
   @Test
-  void who_needs_more_than_there_is_can_come_alone() {
+  void a_single_holder_may_exceed_the_budget() {
     HeldMemory.Holder huge = holder("huge");
 
     assertThat(memory.hold(huge, 1_000)).isTrue();
@@ -70,7 +70,7 @@ class HeldMemoryTest {
   }
 
   @Test
-  void what_is_held_no_more_can_be_held_by_others() {
+  void released_memory_is_available_again() {
     HeldMemory.Holder holder = holder("one");
     memory.hold(holder, 50);
     memory.hold(holder, 20);
@@ -103,7 +103,7 @@ class HeldMemoryTest {
   }
 
   @Test
-  void who_goes_on_sending_stays_and_who_stopped_makes_room() {
+  void a_stalled_sender_is_evicted_but_a_slow_sender_is_not() {
     Sender slow = new Sender("slow");
     Sender stopped = new Sender("stopped");
     memory.hold(slow, 50);

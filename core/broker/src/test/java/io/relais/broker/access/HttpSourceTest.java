@@ -20,18 +20,18 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HttpSourceTest {
-  private final CountDownLatch over = new CountDownLatch(1);
+  private final CountDownLatch release = new CountDownLatch(1);
   private volatile int status = 200;
-  private volatile String said = "";
+  private volatile String responseBody = "";
   private volatile boolean slow;
-  private final FakeHttpServer server = new FakeHttpServer().on("/login", _ -> answer());
+  private final FakeHttpServer server = new FakeHttpServer().on("/login", _ -> respond());
   private final HttpSource source = source(Duration.ofSeconds(10));
 
-  private Response answer() throws InterruptedException {
+  private Response respond() throws InterruptedException {
     if (slow) {
-      over.await();
+      release.await();
     }
-    return new Response(status, said);
+    return new Response(status, responseBody);
   }
 
   private HttpSource source(Duration timeout) {
@@ -40,13 +40,13 @@ class HttpSourceTest {
 
   @AfterEach
   void stop() {
-    over.countDown();
+    release.countDown();
     source.close();
     server.close();
   }
 
-  private Answer ask(@Nullable String username, @Nullable String password) throws Exception {
-    return Tokens.ask(source, username, password);
+  private Answer logIn(@Nullable String username, @Nullable String password) throws Exception {
+    return Tokens.authenticateWith(source, username, password);
   }
 
   private static @Nullable ReasonCode reason(Answer answer) {
@@ -54,12 +54,12 @@ class HttpSourceTest {
   }
 
   @Test
-  void the_service_is_told_who_asks_and_no_password_that_was_not_given() throws Exception {
-    said = "{\"result\":\"allow\"}";
+  void the_request_identifies_the_client_and_omits_a_missing_password() throws Exception {
+    responseBody = "{\"result\":\"allow\"}";
 
-    Answer with = ask("ann", "se\"cret");
-    Answer without = ask("ann", null);
-    Answer nobody = ask(null, null);
+    Answer with = logIn("ann", "se\"cret");
+    Answer without = logIn("ann", null);
+    Answer nobody = logIn(null, null);
 
     assertThat(with).isEqualTo(new Answer.Accept("ann"));
     assertThat(without).isEqualTo(new Answer.Accept("ann"));
@@ -74,23 +74,23 @@ class HttpSourceTest {
   }
 
   @Test
-  void its_answers_let_in_refuse_and_pass_on() throws Exception {
-    said = "{\"result\":\"allow\",\"username\":\"anna\"}";
-    assertThat(ask("ann", "x")).isEqualTo(new Answer.Accept("anna"));
-    said = "{\"result\":\"deny\"}";
-    assertThat(reason(ask("ann", "x"))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
-    said = "{\"result\":\"ignore\"}";
-    assertThat(ask("ann", "x")).isEqualTo(Answer.ABSTAIN);
-    said = "";
+  void responses_can_allow_deny_or_abstain() throws Exception {
+    responseBody = "{\"result\":\"allow\",\"username\":\"anna\"}";
+    assertThat(logIn("ann", "x")).isEqualTo(new Answer.Accept("anna"));
+    responseBody = "{\"result\":\"deny\"}";
+    assertThat(reason(logIn("ann", "x"))).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+    responseBody = "{\"result\":\"ignore\"}";
+    assertThat(logIn("ann", "x")).isEqualTo(Answer.ABSTAIN);
+    responseBody = "";
     status = 204;
-    assertThat(ask("ann", "x")).isEqualTo(new Answer.Accept("ann"));
+    assertThat(logIn("ann", "x")).isEqualTo(new Answer.Accept("ann"));
   }
 
   @Test
-  void what_it_says_a_client_may_do_holds_for_that_client() throws Exception {
-    said = "{\"result\":\"allow\",\"acl\":{\"pub\":[\"a/%c\"]}}";
+  void the_acl_in_the_response_applies_to_the_client() throws Exception {
+    responseBody = "{\"result\":\"allow\",\"acl\":{\"pub\":[\"a/%c\"]}}";
 
-    Answer.Accept accept = (Answer.Accept) ask("ann", "x");
+    Answer.Accept accept = (Answer.Accept) logIn("ann", "x");
 
     Client client = Tokens.client().with(accept.username(), accept.grant());
     Policy policy = new LivePolicy(Policy.OPEN).forClient(client);
@@ -100,10 +100,10 @@ class HttpSourceTest {
   }
 
   @Test
-  void the_groups_that_it_tells_are_those_of_the_client() throws Exception {
-    said = "{\"result\":\"allow\",\"groups\":[\"staff\",\"night\"]}";
+  void the_groups_in_the_response_are_assigned_to_the_client() throws Exception {
+    responseBody = "{\"result\":\"allow\",\"groups\":[\"staff\",\"night\"]}";
 
-    Answer.Accept accept = (Answer.Accept) ask("ann", "x");
+    Answer.Accept accept = (Answer.Accept) logIn("ann", "x");
 
     Client client = Tokens.client().with(accept.username(), accept.grant());
     assertThat(client.groups()).containsExactlyInAnyOrder("staff", "night");
@@ -125,50 +125,49 @@ class HttpSourceTest {
         "{\"result\":\"allow\",\"acl\":[\"a\"]}",
         "{\"result\":\"allow\",\"groups\":{\"a\":1}}"
       })
-  void an_answer_that_is_not_clear_refuses(String unclear) throws Exception {
-    said = unclear;
+  void a_malformed_response_refuses_the_login(String unclear) throws Exception {
+    responseBody = unclear;
 
-    assertThat(reason(ask("ann", "x"))).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
+    assertThat(reason(logIn("ann", "x"))).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {201, 302, 401, 500})
-  void another_status_refuses_whatever_the_answer_says(int other) throws Exception {
+  void an_unexpected_status_refuses_the_login_regardless_of_the_body(int other) throws Exception {
     status = other;
-    said = "{\"result\":\"allow\"}";
+    responseBody = "{\"result\":\"allow\"}";
 
-    Answer answer = ask("ann", "secret");
+    Answer answer = logIn("ann", "secret");
 
     assertThat(reason(answer)).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
     assertThat(answer.toString()).contains("status " + other).doesNotContain("secret");
   }
 
   @Test
-  void an_answer_that_is_too_large_refuses() throws Exception {
-    said = "{\"result\":\"allow\"}" + " ".repeat(70_000);
+  void an_oversized_response_refuses_the_login() throws Exception {
+    responseBody = "{\"result\":\"allow\"}" + " ".repeat(70_000);
 
-    assertThat(reason(ask("ann", "x"))).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
+    assertThat(reason(logIn("ann", "x"))).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
   }
 
   @Test
-  void a_service_that_is_slow_or_down_refuses() throws Exception {
+  void the_login_is_refused_if_the_service_is_slow_or_down() throws Exception {
     slow = true;
     try (HttpSource shortTimeoutSource = source(Duration.ofMillis(100))) {
-      assertThat(Tokens.ask(shortTimeoutSource, "ann", "x").toString())
+      assertThat(Tokens.authenticateWith(shortTimeoutSource, "ann", "x").toString())
           .contains("SERVER_UNAVAILABLE")
           .contains("within 100 ms");
     }
-    over.countDown();
+    release.countDown();
     server.close();
 
-    assertThat(reason(ask("ann", "x"))).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
+    assertThat(reason(logIn("ann", "x"))).isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
   }
 
   @Test
-  void an_address_that_has_too_many_questions_is_refused_as_busy_and_others_are_not()
-      throws Exception {
+  void only_an_address_with_too_many_pending_requests_is_refused_as_busy() throws Exception {
     slow = true;
-    said = "{\"result\":\"allow\"}";
+    responseBody = "{\"result\":\"allow\"}";
     int half = HttpSource.ASKED_MAX / 2;
     var answers = new ConcurrentLinkedQueue<Answer>();
     var all = new CountDownLatch(half + 1);
@@ -181,9 +180,9 @@ class HttpSourceTest {
       source.authenticate(Tokens.client(), "u" + i, null, reply);
     }
 
-    Answer tooMany = ask("ann", "x");
+    Answer tooMany = logIn("ann", "x");
     source.authenticate(Tokens.clientAt("192.0.2.7"), "ann", null, reply);
-    over.countDown();
+    release.countDown();
 
     assertThat(reason(tooMany)).isEqualTo(ReasonCode.SERVER_BUSY);
     assertThat(all.await(30, TimeUnit.SECONDS)).isTrue();
@@ -191,7 +190,7 @@ class HttpSourceTest {
   }
 
   @Test
-  void a_password_that_is_no_text_is_refused_without_asking() throws Exception {
+  void a_password_that_is_not_utf8_is_refused_without_a_request() throws Exception {
     var answers = new ConcurrentLinkedQueue<Answer>();
 
     source.authenticate(Tokens.client(), "ann", new byte[] {(byte) 0xFF}, answers::add);

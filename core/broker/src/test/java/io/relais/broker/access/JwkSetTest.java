@@ -86,14 +86,14 @@ class JwkSetTest {
       String misnamed = Tokens.signed(JWSAlgorithm.ES256, ec.getPrivate(), "one");
 
       for (String token : List.of(rsaToken, ecToken, edwardsToken, unnamed)) {
-        assertThat(Tokens.ask(source, null, token)).isInstanceOf(Answer.Accept.class);
+        assertThat(Tokens.authenticateWith(source, null, token)).isInstanceOf(Answer.Accept.class);
       }
       assertThat(Tokens.refusal(source, misnamed)).contains("no key matches");
     }
   }
 
   @Test
-  void keys_for_something_else_and_published_secrets_check_no_token() throws Exception {
+  void keys_for_other_purposes_and_published_secrets_do_not_verify_tokens() throws Exception {
     KeyPair rsa = Tokens.rsa(2048);
     byte[] secret = new byte[32];
     published =
@@ -117,7 +117,7 @@ class JwkSetTest {
       String other = Tokens.signed(JWSAlgorithm.RS256, rsa.getPrivate(), "ps256");
       String right = Tokens.signed(JWSAlgorithm.PS256, rsa.getPrivate(), "ps256");
 
-      assertThat(Tokens.ask(source, null, right)).isInstanceOf(Answer.Accept.class);
+      assertThat(Tokens.authenticateWith(source, null, right)).isInstanceOf(Answer.Accept.class);
       for (String token : List.of(hmac, encrypts, other)) {
         assertThat(Tokens.refusal(source, token)).contains("no key matches");
       }
@@ -125,7 +125,7 @@ class JwkSetTest {
   }
 
   @Test
-  void a_token_with_a_new_key_has_the_set_fetched_again_but_not_each_time() throws Exception {
+  void an_unknown_key_triggers_a_rate_limited_refetch() throws Exception {
     KeyPair before = Tokens.ec("secp256r1");
     KeyPair after = Tokens.ec("secp256r1");
     String old = Tokens.signed(JWSAlgorithm.ES256, before.getPrivate(), "before");
@@ -133,9 +133,9 @@ class JwkSetTest {
     published = set(ec(before, "before"));
 
     try (JwtSource eager = source(HOUR, Duration.ZERO)) {
-      assertThat(Tokens.ask(eager, null, old)).isInstanceOf(Answer.Accept.class);
+      assertThat(Tokens.authenticateWith(eager, null, old)).isInstanceOf(Answer.Accept.class);
       published = set(ec(after, "after"));
-      assertThat(Tokens.ask(eager, null, fresh)).isInstanceOf(Answer.Accept.class);
+      assertThat(Tokens.authenticateWith(eager, null, fresh)).isInstanceOf(Answer.Accept.class);
       assertThat(Tokens.refusal(eager, old)).contains("no key matches");
     }
     int requestsBefore = issuer.requests().size();
@@ -149,13 +149,13 @@ class JwkSetTest {
   }
 
   @Test
-  void the_set_is_fetched_again_every_now_and_then() throws Exception {
+  void the_set_is_refreshed_periodically() throws Exception {
     KeyPair before = Tokens.ec("secp256r1");
     String old = Tokens.signed(JWSAlgorithm.ES256, before.getPrivate(), "before");
     published = set(ec(before, "before"));
 
     try (JwtSource source = source(Duration.ofMillis(50), HOUR)) {
-      assertThat(Tokens.ask(source, null, old)).isInstanceOf(Answer.Accept.class);
+      assertThat(Tokens.authenticateWith(source, null, old)).isInstanceOf(Answer.Accept.class);
       published = set();
 
       Awaitility.await().until(() -> Tokens.refusal(source, old) != null);
@@ -163,19 +163,19 @@ class JwkSetTest {
   }
 
   @Test
-  void keys_of_before_stay_while_the_issuer_fails_and_when_it_is_down() throws Exception {
+  void cached_keys_stay_valid_while_the_issuer_fails_or_is_down() throws Exception {
     KeyPair pair = Tokens.ec("secp256r1");
     String token = Tokens.signed(JWSAlgorithm.ES256, pair.getPrivate(), "k");
     String unknown = Tokens.signed(JWSAlgorithm.ES256, pair.getPrivate(), "other");
     published = set(ec(pair, "k"));
 
     try (JwtSource source = source(HOUR, Duration.ZERO)) {
-      Answer before = Tokens.ask(source, null, token);
+      Answer before = Tokens.authenticateWith(source, null, token);
       status = 500;
       String failing = Tokens.refusal(source, unknown);
       issuer.close();
       String down = Tokens.refusal(source, unknown);
-      Answer after = Tokens.ask(source, null, token);
+      Answer after = Tokens.authenticateWith(source, null, token);
 
       assertThat(before).isInstanceOf(Answer.Accept.class);
       assertThat(failing).contains("no key matches");
@@ -185,12 +185,12 @@ class JwkSetTest {
   }
 
   @Test
-  void an_issuer_that_is_down_from_the_start_refuses_tokens_as_unavailable() throws Exception {
+  void tokens_are_refused_as_unavailable_if_the_issuer_was_never_reachable() throws Exception {
     issuer.close();
     String token = Tokens.signed(JWSAlgorithm.ES256, Tokens.ec("secp256r1").getPrivate(), "k");
 
     try (JwtSource source = source(HOUR, HOUR)) {
-      Answer answer = Tokens.ask(source, null, token);
+      Answer answer = Tokens.authenticateWith(source, null, token);
 
       assertThat(answer)
           .isEqualTo(
@@ -201,7 +201,7 @@ class JwkSetTest {
   }
 
   @Test
-  void a_set_that_is_too_large_or_none_is_not_taken() throws Exception {
+  void an_oversized_or_malformed_set_is_rejected() throws Exception {
     KeyPair pair = Tokens.ec("secp256r1");
     String token = Tokens.signed(JWSAlgorithm.ES256, pair.getPrivate(), "k");
     String right = set(ec(pair, "k"));
@@ -209,18 +209,18 @@ class JwkSetTest {
     try (JwtSource source = source(HOUR, Duration.ZERO)) {
       for (String wrong : List.of("", "[]", "{", right + " ".repeat(JwkSet.BYTES_MAX))) {
         published = wrong;
-        assertThat(Tokens.ask(source, null, token))
+        assertThat(Tokens.authenticateWith(source, null, token))
             .isInstanceOfSatisfying(
                 Answer.Refuse.class,
                 refuse -> assertThat(refuse.reason()).isEqualTo(ReasonCode.SERVER_UNAVAILABLE));
       }
       published = right;
-      assertThat(Tokens.ask(source, null, token)).isInstanceOf(Answer.Accept.class);
+      assertThat(Tokens.authenticateWith(source, null, token)).isInstanceOf(Answer.Accept.class);
     }
   }
 
   @Test
-  void a_set_may_lie_in_a_file() throws Exception {
+  void a_set_can_be_read_from_a_file() throws Exception {
     KeyPair pair = Tokens.ec("secp256r1");
     Path file = Files.writeString(folder.resolve("keys.json"), set());
     String token = Tokens.signed(JWSAlgorithm.ES256, pair.getPrivate(), "k");
@@ -230,7 +230,7 @@ class JwkSetTest {
       Files.writeString(file, set(ec(pair, "k")));
 
       assertThat(before).contains("no key matches");
-      assertThat(Tokens.ask(source, null, token)).isInstanceOf(Answer.Accept.class);
+      assertThat(Tokens.authenticateWith(source, null, token)).isInstanceOf(Answer.Accept.class);
     }
   }
 }

@@ -89,7 +89,7 @@ class JwtSourceTest {
 
   @ParameterizedTest
   @MethodSource("signings")
-  void a_public_key_accepts_what_its_other_half_signed_and_nothing_else(Signing signing)
+  void a_public_key_accepts_only_tokens_signed_with_its_private_key(Signing signing)
       throws Exception {
     JwtSource source = publicKey(signing.pair());
 
@@ -103,7 +103,7 @@ class JwtSourceTest {
               + right.substring(right.lastIndexOf('.'));
       String unsigned = right.substring(0, right.lastIndexOf('.') + 1);
 
-      assertThat(Tokens.ask(source, "other", right)).isEqualTo(accepted());
+      assertThat(Tokens.authenticateWith(source, "other", right)).isEqualTo(accepted());
       assertThat(Tokens.refusal(source, wrong)).contains("signature");
       assertThat(Tokens.refusal(source, changed)).contains("signature");
       assertThat(Tokens.refusal(source, unsigned)).isNotNull();
@@ -121,7 +121,7 @@ class JwtSourceTest {
       String right = Tokens.hmac(algorithm, SECRET, Tokens.claims().build());
       String wrong = Tokens.hmac(algorithm, other, Tokens.claims().build());
 
-      assertThat(Tokens.ask(source, null, right)).isEqualTo(accepted());
+      assertThat(Tokens.authenticateWith(source, null, right)).isEqualTo(accepted());
       assertThat(Tokens.refusal(source, wrong)).contains("signature");
     }
   }
@@ -153,25 +153,29 @@ class JwtSourceTest {
   }
 
   @Test
-  void a_token_holds_from_nbf_to_exp_with_half_a_minute_of_leeway() throws Exception {
+  void a_token_is_valid_from_nbf_to_exp_with_half_a_minute_of_leeway() throws Exception {
     JwtSource source = secret(builder -> builder);
 
     assertThat(Tokens.refusal(source, token(Tokens.claims().expirationTime(Tokens.at(-30)))))
         .contains("expired");
-    assertThat(Tokens.ask(source, null, token(Tokens.claims().expirationTime(Tokens.at(-29)))))
+    assertThat(
+            Tokens.authenticateWith(
+                source, null, token(Tokens.claims().expirationTime(Tokens.at(-29)))))
         .isEqualTo(new Answer.Accept("ann", new Grant(Tokens.millis(1), null)));
     assertThat(Tokens.refusal(source, token(Tokens.claims().notBeforeTime(Tokens.at(31)))))
         .contains("not valid yet");
-    assertThat(Tokens.ask(source, null, token(Tokens.claims().notBeforeTime(Tokens.at(30)))))
+    assertThat(
+            Tokens.authenticateWith(
+                source, null, token(Tokens.claims().notBeforeTime(Tokens.at(30)))))
         .isEqualTo(accepted());
   }
 
   @Test
-  void a_token_without_an_end_needs_leave() throws Exception {
+  void a_token_without_expiry_is_accepted_only_if_configured() throws Exception {
     String eternal = token(new JWTClaimsSet.Builder().subject("ann"));
 
     assertThat(Tokens.refusal(secret(builder -> builder), eternal)).contains("never expires");
-    assertThat(Tokens.ask(secret(ChecksBuilder::eternal), null, eternal))
+    assertThat(Tokens.authenticateWith(secret(ChecksBuilder::eternal), null, eternal))
         .isEqualTo(new Answer.Accept("ann"));
   }
 
@@ -181,7 +185,7 @@ class JwtSourceTest {
     JWTClaimsSet.Builder right =
         Tokens.claims().issuer("https://issuer").audience(List.of("web", "mqtt"));
 
-    assertThat(Tokens.ask(source, null, token(right))).isEqualTo(accepted());
+    assertThat(Tokens.authenticateWith(source, null, token(right))).isEqualTo(accepted());
     assertThat(Tokens.refusal(source, token(right.issuer("https://issuer/")))).contains("issuer");
     assertThat(Tokens.refusal(source, token(right.issuer(null)))).contains("issuer");
     right.issuer("https://issuer");
@@ -191,7 +195,7 @@ class JwtSourceTest {
   }
 
   @Test
-  void what_cannot_be_a_name_is_refused() throws Exception {
+  void an_empty_or_missing_subject_is_refused() throws Exception {
     JwtSource source = secret(builder -> builder);
 
     assertThat(Tokens.refusal(source, token(Tokens.claims().subject("")))).contains("claim sub");
@@ -199,22 +203,25 @@ class JwtSourceTest {
   }
 
   @Test
-  void what_is_no_token_is_left_to_others() throws Exception {
+  void the_source_abstains_if_the_password_is_not_a_token() throws Exception {
     JwtSource source = secret(builder -> builder);
 
     for (String password :
         new String[] {"", "word", "a.b", "a.b.c", "my.pass.word", "a.b.c.d.e", "....", "eyJ.a.b"}) {
-      assertThat(Tokens.ask(source, "ann", password)).as(password).isEqualTo(Answer.ABSTAIN);
+      assertThat(Tokens.authenticateWith(source, "ann", password))
+          .as(password)
+          .isEqualTo(Answer.ABSTAIN);
     }
-    assertThat(Tokens.ask(source, "ann", null)).isEqualTo(Answer.ABSTAIN);
+    assertThat(Tokens.authenticateWith(source, "ann", null)).isEqualTo(Answer.ABSTAIN);
   }
 
   @Test
-  void the_token_may_stand_in_the_user_name() throws Exception {
+  void the_token_can_be_sent_as_the_username() throws Exception {
     JwtSource source = secret(ChecksBuilder::fromUsername);
 
-    assertThat(Tokens.ask(source, token(Tokens.claims()), null)).isEqualTo(accepted());
-    assertThat(Tokens.ask(source, "ann", token(Tokens.claims()))).isEqualTo(Answer.ABSTAIN);
+    assertThat(Tokens.authenticateWith(source, token(Tokens.claims()), null)).isEqualTo(accepted());
+    assertThat(Tokens.authenticateWith(source, "ann", token(Tokens.claims())))
+        .isEqualTo(Answer.ABSTAIN);
   }
 
   @Test
@@ -236,7 +243,7 @@ class JwtSourceTest {
         "e30=.e30.x",
         "e30x.e30.x"
       })
-  void what_only_looks_like_a_token_is_refused_and_not_quoted(String broken) throws Exception {
+  void a_malformed_token_is_refused_and_not_quoted(String broken) throws Exception {
     String reason = Tokens.refusal(secret(builder -> builder), broken);
 
     assertThat(reason).startsWith("the token").doesNotContain("eyJ").doesNotContain("e30");
@@ -262,7 +269,8 @@ class JwtSourceTest {
                     "acl",
                     Map.of("pub", List.of("a/#"), "sub", List.of("b/+"), "all", List.of("c/%u"))));
 
-    Answer.Accept accept = (Answer.Accept) Tokens.ask(secret(builder -> builder), null, token);
+    Answer.Accept accept =
+        (Answer.Accept) Tokens.authenticateWith(secret(builder -> builder), null, token);
 
     Client client = Tokens.client().with(accept.username(), accept.grant());
     Policy policy = new LivePolicy(Policy.OPEN).forClient(client);
@@ -281,7 +289,8 @@ class JwtSourceTest {
   void an_empty_acl_claim_allows_nothing() throws Exception {
     String token = token(Tokens.claims().claim("acl", Map.of()));
 
-    Answer.Accept accept = (Answer.Accept) Tokens.ask(secret(builder -> builder), null, token);
+    Answer.Accept accept =
+        (Answer.Accept) Tokens.authenticateWith(secret(builder -> builder), null, token);
 
     Client client = Tokens.client().with(accept.username(), accept.grant());
     Policy policy = new LivePolicy(Policy.OPEN).forClient(client);
@@ -291,7 +300,7 @@ class JwtSourceTest {
   }
 
   @Test
-  void an_acl_claim_of_another_shape_refuses_its_token() throws Exception {
+  void a_token_with_a_malformed_acl_claim_is_refused() throws Exception {
     JwtSource source = secret(builder -> builder);
 
     for (Object acl :
@@ -309,8 +318,7 @@ class JwtSourceTest {
   }
 
   @Test
-  void the_groups_claim_is_a_list_or_one_name_and_any_other_shape_refuses_its_token()
-      throws Exception {
+  void a_token_is_refused_unless_its_groups_claim_is_a_list_or_a_single_name() throws Exception {
     JwtSource source = secret(builder -> builder);
 
     for (Object groups :
@@ -320,7 +328,7 @@ class JwtSourceTest {
             List.of("staff", "staff"),
             List.of("", "staff", Map.of("a", "b")))) {
       String token = token(Tokens.claims().claim("groups", groups));
-      Answer.Accept accept = (Answer.Accept) Tokens.ask(source, null, token);
+      Answer.Accept accept = (Answer.Accept) Tokens.authenticateWith(source, null, token);
       assertThat(accept.grant().groups()).containsExactly("staff");
     }
     for (Object groups :
@@ -332,11 +340,11 @@ class JwtSourceTest {
   }
 
   @Test
-  void a_token_that_names_client_ids_is_taken_under_those_only() throws Exception {
+  void a_token_bound_to_client_ids_is_accepted_only_for_those_ids() throws Exception {
     JwtSource source = secret(builder -> builder.boundBy("cid")); // the client's ID is "c"
 
     for (Object named : List.of("c", "c*", List.of("b", "c"))) {
-      assertThat(Tokens.ask(source, null, token(Tokens.claims().claim("cid", named))))
+      assertThat(Tokens.authenticateWith(source, null, token(Tokens.claims().claim("cid", named))))
           .as("%s", named)
           .isEqualTo(accepted());
     }
@@ -349,7 +357,7 @@ class JwtSourceTest {
   }
 
   @Test
-  void keys_that_are_too_weak_or_none_are_named() throws Exception {
+  void weak_or_invalid_keys_are_rejected_with_the_reason() throws Exception {
     Path secret = Files.writeString(folder.resolve("short"), "only a few bytes\n");
     Path pem = Files.writeString(folder.resolve("none.pem"), "no key");
     Path weak =

@@ -44,7 +44,7 @@ class LoginFloodTest {
 
   /// Simulates a slow service by leaving all requests pending.
   private static final class Slow implements AuthenticationSource {
-    final List<Reply> asked = new ArrayList<>();
+    final List<Reply> pending = new ArrayList<>();
 
     @Override
     public String name() {
@@ -54,12 +54,12 @@ class LoginFloodTest {
     @Override
     public void authenticate(
         Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {
-      asked.add(reply);
+      pending.add(reply);
     }
   }
 
   @Test
-  void log_ins_that_wait_are_bounded_in_bytes_and_no_address_takes_the_room_of_others() {
+  void pending_logins_are_limited_in_bytes_and_one_address_cannot_crowd_out_others() {
     var slow = new Slow();
     var chain = new Authentication(List.of(slow));
     byte[] password = new byte[65_535];
@@ -72,13 +72,13 @@ class LoginFloodTest {
     }
 
     assertThat(answers).singleElement().isEqualTo(busy());
-    assertThat(slow.asked.size() * 131_070L).isLessThan(Authentication.WAITING_BYTES_MAX / 2);
+    assertThat(slow.pending.size() * 131_070L).isLessThan(Authentication.WAITING_BYTES_MAX / 2);
     chain.authenticate(Tokens.clientAt("192.0.2.2"), "ann", password, answers::add);
     assertThat(answers).hasSize(1);
 
-    slow.asked.forEach(reply -> reply.accept(Answer.LEFT));
+    slow.pending.forEach(reply -> reply.accept(Answer.LEFT));
     answers.clear();
-    slow.asked.clear();
+    slow.pending.clear();
     for (int i = 1; i < attempts; i++) {
       chain.authenticate(Tokens.clientAt("192.0.2.1"), "n".repeat(65_535), password, answers::add);
     }
@@ -90,7 +90,7 @@ class LoginFloodTest {
   }
 
   @Test
-  void what_is_sent_in_an_exchange_is_bounded_alike_until_the_client_is_connected() {
+  void exchange_data_has_the_same_byte_limit_until_the_client_is_connected() {
     var held = new ArrayList<AuthenticationSource.Step>();
     var received = new ArrayList<byte[]>();
     AuthenticationSource source =
@@ -126,7 +126,7 @@ class LoginFloodTest {
   }
 
   @Test
-  void long_passwords_and_clients_that_left_cost_no_hash() throws Exception {
+  void no_hash_is_computed_for_overlong_passwords_or_disconnected_clients() throws Exception {
     var chain = new Authentication(List.of(new BuiltInUsers(null, state.users(), passwords)));
     var left = new CompletableFuture<Answer>();
     Reply disconnected =
@@ -142,17 +142,17 @@ class LoginFloodTest {
           }
         };
 
-    Answer tooLong = ask(chain, "ann", "x".repeat(Passwords.LENGTH_MAX + 1));
+    Answer tooLong = logIn(chain, "ann", "x".repeat(Passwords.LENGTH_MAX + 1));
     chain.authenticate(Tokens.client(), "ann", "secret".getBytes(UTF_8), disconnected);
 
     assertThat(reason(tooLong)).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
     assertThat(left.get(20, TimeUnit.SECONDS)).isEqualTo(Answer.LEFT);
     assertThat(passwords.checks()).isZero();
-    assertThat(ask(chain, "ann", "secret")).isInstanceOf(Answer.Accept.class);
+    assertThat(logIn(chain, "ann", "secret")).isInstanceOf(Answer.Accept.class);
   }
 
   @Test
-  void parallel_guesses_get_as_many_checks_as_are_allowed_and_the_user_gets_in_from_elsewhere()
+  void parallel_guesses_are_limited_and_the_user_can_still_log_in_from_another_address()
       throws Exception {
     var users = new BuiltInUsers(null, state.users(), passwords);
     users.limitWrongPasswords(5);
@@ -179,7 +179,7 @@ class LoginFloodTest {
   }
 
   @Test
-  void a_refusal_costs_the_same_whether_or_not_the_name_exists_also_where_others_are_asked()
+  void a_refusal_costs_the_same_for_known_and_unknown_users_even_with_further_sources()
       throws Exception {
     AuthenticationSource next =
         new AuthenticationSource() {
@@ -197,11 +197,11 @@ class LoginFloodTest {
     var chain =
         new Authentication(List.of(new BuiltInUsers(null, state.users(), passwords, true), next));
 
-    Answer known = ask(chain, "ann", "wrong");
+    Answer known = logIn(chain, "ann", "wrong");
     long knownUserChecks = passwords.checks();
-    Answer unknown = ask(chain, "bob", "wrong");
+    Answer unknown = logIn(chain, "bob", "wrong");
     long unknownUserChecks = passwords.checks() - knownUserChecks;
-    Answer elsewhere = ask(chain, "tom", "right");
+    Answer elsewhere = logIn(chain, "tom", "right");
 
     assertThat(reason(unknown)).isEqualTo(reason(known));
     assertThat(knownUserChecks).isEqualTo(1);
@@ -214,7 +214,7 @@ class LoginFloodTest {
     return answer instanceof Answer.Refuse(ReasonCode reason, String _) ? reason : null;
   }
 
-  private static Answer ask(Authentication chain, String username, String password)
+  private static Answer logIn(Authentication chain, String username, String password)
       throws Exception {
     var answer = new CompletableFuture<Answer>();
     chain.authenticate(Tokens.client(), username, password.getBytes(UTF_8), answer::complete);

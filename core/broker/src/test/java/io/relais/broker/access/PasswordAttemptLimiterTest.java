@@ -6,34 +6,34 @@ import io.relais.broker.access.PasswordAttemptLimiter.Verdict;
 import org.junit.jupiter.api.Test;
 
 class PasswordAttemptLimiterTest {
-  private static final int MOST = 5;
-  private static final String HERE = "192.0.2.1";
+  private static final int MAX_ATTEMPTS = 5;
+  private static final String ADDRESS = "192.0.2.1";
   private static final long ANN = 1;
   private static final long BOB = 2;
 
   private final PasswordAttemptLimiter guesses = new PasswordAttemptLimiter();
 
   private Verdict begin(long user, long password, long nowMillis) {
-    return guesses.begin(user, HERE, password, MOST, nowMillis);
+    return guesses.begin(user, ADDRESS, password, MAX_ATTEMPTS, nowMillis);
   }
 
   @Test
-  void those_who_guess_in_parallel_have_no_more_checked_than_others() {
-    for (int i = 0; i < MOST; i++) {
+  void parallel_guesses_count_towards_the_limit() {
+    for (int i = 0; i < MAX_ATTEMPTS; i++) {
       assertThat(begin(ANN, i, 0)).isEqualTo(Verdict.CHECK);
     }
 
     assertThat(begin(ANN, 100, 0)).isEqualTo(Verdict.TOO_MANY);
     assertThat(begin(BOB, 100, 0)).isEqualTo(Verdict.CHECK);
-    guesses.checked(ANN, HERE, 0, true);
+    guesses.checked(ANN, ADDRESS, 0, true);
     assertThat(begin(ANN, 100, 0)).isEqualTo(Verdict.CHECK);
   }
 
   @Test
-  void devices_that_come_at_once_with_the_same_password_take_one_try() {
-    for (int i = 1; i < MOST; i++) {
+  void concurrent_logins_with_the_same_password_count_as_one_attempt() {
+    for (int i = 1; i < MAX_ATTEMPTS; i++) {
       assertThat(begin(ANN, i, 0)).isEqualTo(Verdict.CHECK);
-      guesses.checked(ANN, HERE, i, false);
+      guesses.checked(ANN, ADDRESS, i, false);
     }
 
     for (int i = 0; i < 30; i++) {
@@ -41,7 +41,7 @@ class PasswordAttemptLimiterTest {
     }
     assertThat(begin(ANN, 100, 0)).isEqualTo(Verdict.TOO_MANY);
     for (int i = 0; i < 30; i++) {
-      guesses.checked(ANN, HERE, 7, true);
+      guesses.checked(ANN, ADDRESS, 7, true);
     }
 
     assertThat(begin(ANN, 100, 0)).isEqualTo(Verdict.CHECK);
@@ -49,13 +49,13 @@ class PasswordAttemptLimiterTest {
 
   @Test
   void a_wrong_password_that_is_checked_twice_at_once_counts_once() {
-    for (int i = 2; i < MOST; i++) {
+    for (int i = 2; i < MAX_ATTEMPTS; i++) {
       begin(ANN, i, 0);
-      guesses.checked(ANN, HERE, i, false);
+      guesses.checked(ANN, ADDRESS, i, false);
     }
     begin(ANN, 7, 0);
     begin(ANN, 7, 0);
-    guesses.checked(ANN, HERE, 7, false);
+    guesses.checked(ANN, ADDRESS, 7, false);
 
     assertThat(begin(ANN, 100, 0)).isEqualTo(Verdict.CHECK);
   }
@@ -63,7 +63,7 @@ class PasswordAttemptLimiterTest {
   @Test
   void devices_that_repeat_an_old_password_cost_one_check_and_lock_nobody_out() {
     assertThat(begin(ANN, 7, 0)).isEqualTo(Verdict.CHECK);
-    guesses.checked(ANN, HERE, 7, false);
+    guesses.checked(ANN, ADDRESS, 7, false);
 
     for (int i = 0; i < 1_000; i++) {
       assertThat(begin(ANN, 7, i)).isEqualTo(Verdict.WRONG);
@@ -73,10 +73,10 @@ class PasswordAttemptLimiterTest {
   }
 
   @Test
-  void who_guessed_too_often_may_try_again_when_the_window_is_over() {
-    for (int i = 0; i < MOST; i++) {
+  void the_lockout_ends_with_the_time_window() {
+    for (int i = 0; i < MAX_ATTEMPTS; i++) {
       assertThat(begin(ANN, i, i)).isEqualTo(Verdict.CHECK);
-      guesses.checked(ANN, HERE, i, false);
+      guesses.checked(ANN, ADDRESS, i, false);
     }
     assertThat(begin(ANN, 100, PasswordAttemptLimiter.WINDOW_MILLIS - 1))
         .isEqualTo(Verdict.TOO_MANY);
@@ -85,17 +85,17 @@ class PasswordAttemptLimiterTest {
   }
 
   @Test
-  void only_so_many_names_are_remembered_and_none_whose_password_was_right() {
+  void the_number_of_tracked_names_is_limited_and_successful_logins_are_not_tracked() {
     for (int i = 0; i < 2 * PasswordAttemptLimiter.KNOWN_MAX; i++) {
       begin(i, 7, 0);
-      guesses.checked(i, HERE, 7, false);
+      guesses.checked(i, ADDRESS, 7, false);
     }
     assertThat(guesses.size()).isEqualTo(PasswordAttemptLimiter.KNOWN_MAX / 2);
     assertThat(begin(-1, 7, 0)).isEqualTo(Verdict.TOO_MANY);
-    assertThat(guesses.begin(-2, "192.0.2.2", 7, MOST, 0)).isEqualTo(Verdict.CHECK);
+    assertThat(guesses.begin(-2, "192.0.2.2", 7, MAX_ATTEMPTS, 0)).isEqualTo(Verdict.CHECK);
 
     begin(-1, 7, PasswordAttemptLimiter.WINDOW_MILLIS);
-    guesses.checked(-1, HERE, 7, true);
+    guesses.checked(-1, ADDRESS, 7, true);
 
     assertThat(guesses.size()).isZero();
   }

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class PasswordsTest {
   @Test
-  void looking_at_a_hash_does_not_take_the_memory_that_it_announces() {
+  void validating_a_hash_does_not_allocate_the_memory_that_it_specifies() {
     var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     long before = threads.getCurrentThreadAllocatedBytes();
 

@@ -63,7 +63,7 @@ class QuickLoginsTest {
   }
 
   @Test
-  void remembered_passwords_and_quick_hashes_do_not_wait_for_slow_ones() throws Exception {
+  void cached_passwords_and_quick_hashes_do_not_wait_for_slow_hashes() throws Exception {
     GeneratedPassword generated = GeneratedPassword.next();
     put("ann", Passwords.hash("secret"));
     put("bob", HashAlgorithm.SHA512_PBKDF2.hash("secret"));
@@ -79,7 +79,7 @@ class QuickLoginsTest {
   }
 
   @Test
-  void a_remembered_password_is_void_when_its_user_changes() throws Exception {
+  void a_cached_password_is_invalidated_when_its_user_changes() throws Exception {
     put("ann", Passwords.hash("secret"));
     assertThat(logIn("ann", "secret")).isEqualTo(ReasonCode.SUCCESS);
 
@@ -152,7 +152,7 @@ class QuickLoginsTest {
   }
 
   @Test
-  void a_wrong_password_costs_a_slow_hash_also_with_a_quick_one() throws Exception {
+  void a_wrong_password_costs_a_slow_hash_even_if_the_user_has_a_quick_hash() throws Exception {
     put("ann", GeneratedPassword.next().hash());
 
     assertThat(logIn("ann", "wrong")).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
@@ -161,7 +161,7 @@ class QuickLoginsTest {
   }
 
   @Test
-  void the_user_who_was_away_longest_is_forgotten() {
+  void the_least_recently_used_password_is_evicted() {
     var remembered = new RememberedPasswords(2);
     remembered.add("ann", "hash", "a");
     remembered.add("bob", "hash", "b");

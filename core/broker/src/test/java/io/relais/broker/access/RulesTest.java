@@ -26,7 +26,7 @@ class RulesTest {
   }
 
   @Test
-  void with_a_rule_what_none_speaks_of_is_denied() {
+  void once_a_rule_exists_unmatched_actions_are_denied() {
     Rule rule = Rule.of(Effect.ALLOW, Action.PUBLISH, "a/#");
 
     assertThat(publish(ALICE, "a/b", rule)).isEqualTo(Verdict.ALLOW);
@@ -35,7 +35,7 @@ class RulesTest {
   }
 
   @Test
-  void the_first_rule_that_fits_decides() {
+  void the_first_matching_rule_decides() {
     Rule deny = Rule.of(Effect.DENY, Action.ALL, "a/secret");
     Rule allow = Rule.of(Effect.ALLOW, Action.ALL, "a/#");
 
@@ -44,7 +44,7 @@ class RulesTest {
   }
 
   @Test
-  void a_rule_speaks_of_the_clients_that_it_names() {
+  void a_rule_applies_to_the_clients_that_it_names() {
     Rule ofAlice =
         new Rule(Effect.ALLOW, Action.ALL, "x", "alice", null, null, null, null, 2, null);
     Rule ofTwo = new Rule(Effect.ALLOW, Action.ALL, "y", null, "two", null, null, null, 2, null);
@@ -56,7 +56,7 @@ class RulesTest {
   }
 
   @Test
-  void a_rule_speaks_of_the_members_of_its_group() {
+  void a_rule_applies_to_the_members_of_its_group() {
     Rule ofStaff =
         new Rule(Effect.ALLOW, Action.ALL, "x", null, null, null, null, "staff", 2, null);
     Client member = BOB.with("bob", Grant.NONE.ofUserIn(List.of("night", "staff")));
@@ -70,7 +70,7 @@ class RulesTest {
   }
 
   @Test
-  void a_rule_speaks_of_addresses_in_its_range() throws Exception {
+  void a_rule_applies_to_addresses_in_its_range() throws Exception {
     AddressRange range = AddressRange.parse("192.0.2.0/24");
     Rule rule = new Rule(Effect.ALLOW, Action.ALL, "#", null, null, range, null, null, 2, null);
 
@@ -90,7 +90,7 @@ class RulesTest {
   }
 
   @Test
-  void a_delayed_message_counts_as_what_it_will_be() {
+  void a_delayed_message_is_checked_against_its_target_topic() {
     Rule rule = Rule.of(Effect.DENY, Action.PUBLISH, "a");
     Rule rest = Rule.of(Effect.ALLOW, Action.ALL, "#");
 
@@ -99,7 +99,7 @@ class RulesTest {
   }
 
   @Test
-  void a_subscription_that_overlaps_what_is_denied_is_looked_at_for_each_message() {
+  void a_subscription_that_overlaps_a_deny_rule_is_checked_for_each_message() {
     Rule deny = Rule.of(Effect.DENY, Action.SUBSCRIBE, "a/secret");
     Rule allow = Rule.of(Effect.ALLOW, Action.ALL, "#");
     Policy policy = new Rules(List.of(deny, allow)).forClient(ALICE);
@@ -112,7 +112,7 @@ class RulesTest {
   }
 
   @Test
-  void the_brokers_own_topics_are_read_from_this_machine_or_by_a_rule() throws Exception {
+  void system_topics_are_readable_only_from_loopback_or_with_a_rule() throws Exception {
     Client remoteClient = at("192.0.2.7");
     Rule rule = Rule.of(Effect.ALLOW, Action.SUBSCRIBE, "$SYS/#");
 
@@ -125,7 +125,7 @@ class RulesTest {
   }
 
   @Test
-  void rules_about_connecting_say_who_may_use_which_client_id() {
+  void connect_rules_decide_who_may_use_which_client_id() {
     Rules rules = new Rules(List.of(connecting(Effect.ALLOW, "%u"), connecting(Effect.DENY, null)));
 
     assertThat(rules.onConnect(client("alice", "alice"))).isEqualTo(new Rules.Decision(true, 0));
@@ -136,7 +136,7 @@ class RulesTest {
   }
 
   @Test
-  void rules_about_connecting_and_about_topics_close_nothing_of_each_other() {
+  void connect_rules_and_topic_rules_do_not_restrict_each_other() {
     Rule topics = Rule.of(Effect.ALLOW, Action.ALL, "a/#");
 
     assertThat(new Rules(List.of(topics)).onConnect(BOB).allowed()).isTrue();

@@ -82,7 +82,7 @@ class ScramExchangeTest {
   }
 
   /// Appends the correct proof, so that only the rest of the message can be wrong.
-  private static String proved(String last) throws Exception {
+  private static String withProof(String last) throws Exception {
     byte[] salted =
         SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
             .generateSecret(new PBEKeySpec("pencil".toCharArray(), SALT, 4096, 256))
@@ -98,7 +98,7 @@ class ScramExchangeTest {
   }
 
   @Test
-  void the_example_of_the_rfc_gets_the_answers_of_the_rfc() {
+  void the_responses_match_the_example_in_the_rfc() {
     Exchange exchange = exchange();
 
     assertThat(send(exchange, FIRST)).isEqualTo(CHALLENGE);
@@ -108,13 +108,14 @@ class ScramExchangeTest {
 
   @Test
   void the_header_may_vary_but_must_be_repeated() throws Exception {
-    assertThat(logIn("y,," + BARE, proved("c=eSws,r=" + NONCE))).startsWith("user v=");
-    assertThat(logIn("n,a=user," + BARE, proved("c=bixhPXVzZXIs,r=" + NONCE + ",x=ignored")))
+    assertThat(logIn("y,," + BARE, withProof("c=eSws,r=" + NONCE))).startsWith("user v=");
+    assertThat(logIn("n,a=user," + BARE, withProof("c=bixhPXVzZXIs,r=" + NONCE + ",x=ignored")))
         .startsWith("user v=");
 
     assertThat(logIn("y,," + BARE, LAST)).contains("does not repeat");
-    assertThat(logIn(FIRST, proved("c=biws,r=" + NONCE + "x"))).contains("does not repeat");
-    assertThat(logIn(FIRST, proved("c=biws,r=" + NONCE + ",m=x"))).contains("is not of the form");
+    assertThat(logIn(FIRST, withProof("c=biws,r=" + NONCE + "x"))).contains("does not repeat");
+    assertThat(logIn(FIRST, withProof("c=biws,r=" + NONCE + ",m=x")))
+        .contains("is not of the form");
   }
 
   @ParameterizedTest
@@ -161,7 +162,7 @@ class ScramExchangeTest {
   }
 
   @Test
-  void a_message_is_text_of_a_limited_size() {
+  void a_message_must_be_utf8_and_within_the_size_limit() {
     byte[] notText = FIRST.getBytes(UTF_8);
     notText[6] = (byte) 0xFF;
     String longest = "n,,n=" + "=2C".repeat(679) + "x,r=ab";
@@ -174,7 +175,7 @@ class ScramExchangeTest {
   }
 
   @Test
-  void a_recorded_login_cannot_be_repeated() {
+  void a_recorded_login_cannot_be_replayed() {
     Exchange exchange = new ScramExchange(users, salts, Tokens.client());
     Exchange other = new ScramExchange(users, salts, Tokens.client());
 
@@ -183,7 +184,7 @@ class ScramExchangeTest {
   }
 
   @Test
-  void a_change_of_the_user_during_the_exchange_counts() {
+  void the_login_fails_if_the_user_is_changed_or_removed_during_the_exchange() {
     Exchange changed = exchange();
     Exchange removed = exchange();
     send(changed, FIRST);

@@ -119,7 +119,7 @@ final class Tokens {
         "c", null, ProtocolVersion.MQTT_5, new InetSocketAddress(address, 1), null, "test", false);
   }
 
-  static Answer ask(
+  static Answer authenticateWith(
       AuthenticationSource source, @Nullable String username, @Nullable String password)
       throws Exception {
     var answer = new CompletableFuture<Answer>();
@@ -130,7 +130,9 @@ final class Tokens {
 
   /// Returns the reason why the source refuses this password, or null if it does not refuse it.
   static @Nullable String refusal(AuthenticationSource source, String password) throws Exception {
-    return ask(source, "any", password) instanceof Answer.Refuse refuse ? refuse.why() : null;
+    return authenticateWith(source, "any", password) instanceof Answer.Refuse refuse
+        ? refuse.why()
+        : null;
   }
 
   static JwtSource.Checks checks(UnaryOperator<ChecksBuilder> configure) {

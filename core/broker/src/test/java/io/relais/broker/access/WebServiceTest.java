@@ -37,16 +37,16 @@ class WebServiceTest {
     "127.0.0.1:1883, 127.0.0.1:1883",
     "/etc/relais/users, /etc/relais/users",
   })
-  void of_a_url_only_what_is_no_secret_is_shown(String value, String shown) {
+  void urls_are_shown_without_parts_that_may_be_secret(String value, String shown) {
     assertThat(WebService.shown(value)).isEqualTo(shown);
   }
 
   @Test
-  void what_another_server_says_is_in_no_error() throws Exception {
-    try (var server = new OneAnswer("SSH-2.0-secret\r\n\r\n");
+  void errors_do_not_quote_the_response_of_a_non_http_server() throws Exception {
+    try (var server = new FixedResponseServer("SSH-2.0-secret\r\n\r\n");
         var source = new HttpSource(server.url(), Duration.ofSeconds(10), null, Map.of())) {
 
-      Answer answer = Tokens.ask(source, "ann", "x");
+      Answer answer = Tokens.authenticateWith(source, "ann", "x");
 
       assertThat(answer.toString())
           .contains("it did not send a valid HTTP response")
@@ -56,19 +56,19 @@ class WebServiceTest {
   }
 
   @Test
-  void passwords_follow_no_redirection() throws Exception {
-    try (var elsewhere = new OneAnswer("HTTP/1.1 204 No Content\r\n\r\n");
+  void login_requests_do_not_follow_redirects() throws Exception {
+    try (var elsewhere = new FixedResponseServer("HTTP/1.1 204 No Content\r\n\r\n");
         var server =
-            new OneAnswer(
+            new FixedResponseServer(
                 "HTTP/1.1 307 Elsewhere\r\nContent-Length: 0\r\nLocation: %s\r\n\r\n"
                     .formatted(elsewhere.url()));
         var source = new HttpSource(server.url(), Duration.ofSeconds(10), null, Map.of())) {
 
-      Answer answer = Tokens.ask(source, "ann", "x");
+      Answer answer = Tokens.authenticateWith(source, "ann", "x");
 
       assertThat(answer.toString()).contains("it responded with status 307");
-      assertThat(server.asked()).isEqualTo(1);
-      assertThat(elsewhere.asked()).isZero();
+      assertThat(server.requestCount()).isEqualTo(1);
+      assertThat(elsewhere.requestCount()).isZero();
     }
   }
 
@@ -95,9 +95,9 @@ class WebServiceTest {
   void a_login_survives_a_stale_connection() throws Exception {
     try (var server = new StaleConnectionServer(1);
         var source = new HttpSource(server.url(), TIMEOUT, null, Map.of())) {
-      Tokens.ask(source, "ann", "x");
+      Tokens.authenticateWith(source, "ann", "x");
 
-      assertThat(Tokens.ask(source, "ann", "x")).isInstanceOf(Answer.Accept.class);
+      assertThat(Tokens.authenticateWith(source, "ann", "x")).isInstanceOf(Answer.Accept.class);
     }
   }
 
@@ -106,7 +106,7 @@ class WebServiceTest {
     try (var server = new StaleConnectionServer(1);
         var source = new HttpSource(server.url().resolve("/broken"), TIMEOUT, null, Map.of())) {
 
-      Answer answer = Tokens.ask(source, "ann", "x");
+      Answer answer = Tokens.authenticateWith(source, "ann", "x");
 
       assertThat(answer).isInstanceOf(Answer.Refuse.class);
       assertThat(server.requests()).isEqualTo(2);
@@ -114,12 +114,12 @@ class WebServiceTest {
   }
 
   /// A server that sends the same response to every request.
-  private static final class OneAnswer implements AutoCloseable {
+  private static final class FixedResponseServer implements AutoCloseable {
     private final ServerSocket socket = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-    private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicInteger requestCount = new AtomicInteger();
     private final String answer;
 
-    OneAnswer(String answer) throws IOException {
+    FixedResponseServer(String answer) throws IOException {
       this.answer = answer;
       Thread.ofVirtual().start(this::serve);
     }
@@ -128,7 +128,7 @@ class WebServiceTest {
       try {
         while (true) {
           try (Socket client = socket.accept()) {
-            asked.incrementAndGet();
+            requestCount.incrementAndGet();
             client.getOutputStream().write(answer.getBytes(US_ASCII));
             client.shutdownOutput();
             client.getInputStream().readAllBytes();
@@ -143,8 +143,8 @@ class WebServiceTest {
       return URI.create("http://127.0.0.1:" + socket.getLocalPort() + "/");
     }
 
-    int asked() {
-      return asked.get();
+    int requestCount() {
+      return requestCount.get();
     }
 
     @Override

@@ -38,7 +38,7 @@ class WorkersTest {
   }
 
   @Test
-  void nothing_is_taken_after_the_end() {
+  void tasks_are_rejected_after_close() {
     var workers = new Workers("test-", 1);
 
     workers.close();

@@ -22,7 +22,7 @@ class BanTimesTest {
       new BanTimes(new CalendarTime(clock, () -> nowMillis, Map::of, null, nowMillis));
 
   @Test
-  void an_entered_end_keeps_its_calendar_time_after_a_step() {
+  void a_user_entered_expiry_keeps_its_calendar_time_after_a_clock_step() {
     Ban ban = ban("admin", null, afterHours(18));
 
     clock.set(afterHours(4));
@@ -33,7 +33,7 @@ class BanTimesTest {
   }
 
   @Test
-  void a_ban_for_flapping_keeps_its_duration_after_a_step() {
+  void a_ban_for_flapping_keeps_its_duration_after_a_clock_step() {
     Ban ban = ban(BanTimes.BY_FLAPPING, BanTimes.FLAPPING_REASON, afterHours(1));
 
     clock.set(afterHours(-100));

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class DocumentCollectionTest {
   @Test
-  void the_oldest_go_that_are_beyond_the_number_or_the_bytes_and_the_newest_stays() {
+  void the_oldest_documents_over_the_count_or_byte_limit_are_evicted_but_never_the_newest() {
     var documents = new TreeMap<String, String>();
     for (String id : new String[] {"1", "2", "3", "4"}) {
       documents.put(id, "x".repeat(1_000));

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class RewriteRulesTest {
   @Test
-  void an_invalid_stored_rule_is_reported_with_its_place_and_the_remedy() {
+  void an_invalid_stored_rule_is_reported_with_its_location_and_a_fix() {
     String stored =
         """
         [{"sourceTopic": "#", "regex": "(?i)([a-zÀ-ỹ]+)", "destination": "$1"}]

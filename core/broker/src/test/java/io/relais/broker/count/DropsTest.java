@@ -14,9 +14,9 @@ class DropsTest {
   }
 
   @Test
-  void of_each_second_some_of_each_reason_are_kept() {
+  void a_limited_number_of_drops_is_kept_per_second_and_reason() {
     List<Drop> reported = new ArrayList<>();
-    drops.tell(reported::add);
+    drops.setSampleListener(reported::add);
 
     for (int i = 0; i < 1_000; i++) {
       note(Counter.DROPPED_QUEUE_FULL, 5_000, "full/" + i);
@@ -25,7 +25,7 @@ class DropsTest {
     note(Counter.DROPPED_QUEUE_FULL, 6_000, "full/later");
 
     List<Drop> recent = drops.recent();
-    assertThat(recent).hasSize(Drops.EACH_SECOND + 2);
+    assertThat(recent).hasSize(Drops.RECORDS_PER_SECOND + 2);
     assertThat(recent.getFirst().topic()).isEqualTo("full/later");
     assertThat(recent.get(1).reason()).isEqualTo(Counter.DROPPED_EXPIRED);
     assertThat(recent.getLast())
@@ -34,7 +34,7 @@ class DropsTest {
   }
 
   @Test
-  void the_oldest_makes_room_and_no_reason_takes_that_of_another() {
+  void the_oldest_drop_is_evicted_separately_for_each_reason() {
     note(Counter.DROPPED_EXPIRED, 0, "first");
 
     for (int i = 0; i < 3 * Drops.KEPT; i++) {
@@ -48,7 +48,7 @@ class DropsTest {
   }
 
   @Test
-  void of_long_names_only_the_beginning_is_kept() {
+  void long_names_are_truncated() {
     String longName = "x".repeat(60_000);
 
     drops.note(Counter.DROPPED_EXPIRED, 0, longName, longName, longName, 1, 7);

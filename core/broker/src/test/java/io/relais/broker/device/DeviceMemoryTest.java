@@ -16,7 +16,7 @@ class DeviceMemoryTest {
   private final DeviceMemory memory = new DeviceMemory(160 * TABLE_BYTES, 1);
 
   @Test
-  void refused_and_anonymous_clients_from_many_addresses_do_not_push_out_a_user() {
+  void refused_and_anonymous_clients_from_many_addresses_do_not_evict_a_user() {
     memory.onLeft(client("boiler", "ann", 1), visit(1, "connection-lost"));
 
     for (int i = 0; i < 20_000; i++) {
@@ -31,7 +31,7 @@ class DeviceMemoryTest {
   }
 
   @Test
-  void an_address_that_invents_ids_pushes_out_only_its_own() {
+  void an_address_that_invents_client_ids_evicts_only_its_own_entries() {
     memory.onRefusedLogin(client("early", null, 2), 0, "banned", null);
     memory.onRefusedLogin(client("early", null, 1), 1, "banned", null);
 
@@ -51,8 +51,8 @@ class DeviceMemoryTest {
   void only_the_newest_topics_and_whole_characters_are_kept() {
     byte[] payload = "€".repeat(1_000).getBytes(UTF_8);
 
-    for (int i = 0; i < DeviceMemory.VALUES_EACH_SECOND; i++) {
-      assertThat(memory.wantsValue(false)).isEqualTo(i < DeviceMemory.VALUES_EACH_SECOND / 2);
+    for (int i = 0; i < DeviceMemory.VALUES_PER_SECOND; i++) {
+      assertThat(memory.wantsValue(false)).isEqualTo(i < DeviceMemory.VALUES_PER_SECOND / 2);
       memory.onValue(client("c", null, 1), i, "t/" + i, payload, 0, payload.length);
     }
 
@@ -66,7 +66,7 @@ class DeviceMemoryTest {
   }
 
   @Test
-  void values_of_another_user_are_not_those_of_the_device() {
+  void values_published_by_another_user_are_not_attributed_to_the_device() {
     memory.onValue(client("c", "eve", 1), 1, "theirs", new byte[1], 0, 1);
     memory.onValue(client("c", null, 2), 2, "own", new byte[1], 0, 1);
 

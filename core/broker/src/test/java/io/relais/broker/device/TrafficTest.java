@@ -8,7 +8,7 @@ class TrafficTest {
   private final Traffic traffic = new Traffic();
 
   @Test
-  void a_steady_rate_is_measured_and_ends_with_the_messages() {
+  void a_steady_rate_is_measured_and_drops_to_zero_when_messages_stop() {
     for (long now = 100_000; now < 112_000; now += 10) {
       traffic.onMessage(now, 30);
     }

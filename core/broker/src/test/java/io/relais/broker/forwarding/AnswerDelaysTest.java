@@ -10,7 +10,7 @@ class AnswerDelaysTest {
   private final AnswerDelays delays = new AnswerDelays();
 
   @Test
-  void one_pause_that_delays_many_requests_names_nobody() {
+  void a_single_pause_that_delays_many_requests_does_not_mark_a_node_as_slow() {
     for (int request = 0; request < 100; request++) {
       delays.onLastAnswer("n2", SECOND, request);
     }
@@ -18,7 +18,7 @@ class AnswerDelaysTest {
   }
 
   @Test
-  void a_node_that_is_late_again_and_again_is_named_until_it_has_recovered() {
+  void a_node_that_is_repeatedly_late_is_reported_as_slow_until_it_recovers() {
     for (int second = 0; second < 3; second++) {
       delays.onLastAnswer("n2", SECOND / 100, second * SECOND);
       delays.onLastAnswer("n3", SECOND / 4, second * SECOND);

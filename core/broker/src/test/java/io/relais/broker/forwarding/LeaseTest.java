@@ -46,7 +46,7 @@ class LeaseTest {
       onDone.run();
     }
 
-    void carryTo(Node other) {
+    void deliverTo(Node other) {
       while (!sent.isEmpty()) {
         var frame = new ByteReader(sent.remove());
         other.barrier.received("other", Objects.requireNonNull(Frame.read(frame)), frame);
@@ -67,12 +67,12 @@ class LeaseTest {
   }
 
   private void exchange() {
-    publisher.carryTo(subscriber);
-    subscriber.carryTo(publisher);
-    publisher.carryTo(subscriber);
+    publisher.deliverTo(subscriber);
+    subscriber.deliverTo(publisher);
+    publisher.deliverTo(subscriber);
   }
 
-  private void pass(long millis) {
+  private void advanceTime(long millis) {
     nanos += TimeUnit.MILLISECONDS.toNanos(millis);
     publisher.barrier.tick();
     subscriber.barrier.tick();
@@ -80,7 +80,7 @@ class LeaseTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void a_node_that_hears_nothing_loses_its_lease_before_the_suback(boolean subscriberNotices) {
+  void a_node_that_receives_no_frames_loses_its_lease_before_the_suback(boolean subscriberNotices) {
     assertThat(publisher.barrier.knowsAllSubscribers()).isTrue();
     if (subscriberNotices) {
       subscriber.barrier.closed("other");
@@ -92,7 +92,7 @@ class LeaseTest {
       assertThat(done.get() && publisher.barrier.knowsAllSubscribers())
           .as("after %d ms", millis)
           .isFalse();
-      pass(10);
+      advanceTime(10);
     }
     assertThat(done).isTrue();
   }
@@ -122,12 +122,12 @@ class LeaseTest {
   }
 
   @Test
-  void an_answer_that_comes_late_is_no_lease() {
-    pass(100);
-    publisher.carryTo(subscriber);
+  void a_late_response_does_not_grant_a_lease() {
+    advanceTime(100);
+    publisher.deliverTo(subscriber);
 
-    pass(500);
-    subscriber.carryTo(publisher);
+    advanceTime(500);
+    subscriber.deliverTo(publisher);
 
     assertThat(publisher.barrier.knowsAllSubscribers()).isFalse();
   }
@@ -149,7 +149,7 @@ class LeaseTest {
   void a_node_that_lags_gets_no_new_lease() {
     subscriber.barrier.onApplied(7);
 
-    pass(600);
+    advanceTime(600);
     exchange();
 
     assertThat(publisher.barrier.knowsAllSubscribers()).isFalse();
@@ -179,7 +179,7 @@ class LeaseTest {
 
   @Test
   void nobody_waits_for_a_node_that_has_been_silent_for_a_second() {
-    pass(1_000);
+    advanceTime(1_000);
 
     subscriber.barrier.announce(false, () -> done.set(true));
 
@@ -190,9 +190,9 @@ class LeaseTest {
   void the_delays_of_a_node_are_forgotten_when_it_restarts() {
     for (int second = 0; second < 15; second++) {
       subscriber.barrier.catchUp(() -> done.set(true));
-      pass(500);
+      advanceTime(500);
       exchange();
-      pass(500);
+      advanceTime(500);
       exchange();
     }
     assertThat(subscriber.barrier.delayingNodes()).containsExactly("other");

@@ -26,7 +26,7 @@ class AckRingTest {
   }
 
   @Test
-  void order_holds_while_it_grows_and_wraps() {
+  void order_is_preserved_while_the_ring_grows_and_wraps() {
     int sent = 0;
     for (int round = 0; round < 50; round++) {
       long[] tickets = new long[round];

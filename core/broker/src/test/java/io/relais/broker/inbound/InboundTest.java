@@ -36,7 +36,7 @@ class InboundTest {
 
   /// Defers each publish decision until the test completes it.
   private static final class SlowPolicy implements Policy {
-    final ArrayDeque<Consumer<Verdict>> questions = new ArrayDeque<>();
+    final ArrayDeque<Consumer<Verdict>> pending = new ArrayDeque<>();
 
     @Override
     public Verdict mayConnect(Client client, Consumer<Verdict> later) {
@@ -46,7 +46,7 @@ class InboundTest {
     @Override
     public Verdict mayPublish(
         Client client, String topic, int qos, boolean retain, Consumer<Verdict> later) {
-      questions.add(later);
+      pending.add(later);
       return Verdict.LATER;
     }
 
@@ -108,7 +108,7 @@ class InboundTest {
   }
 
   @Test
-  void a_message_for_transient_subscribers_does_not_visit_the_store() throws MalformedPacket {
+  void a_message_for_transient_subscribers_bypasses_the_store() throws MalformedPacket {
     publish(inbound, plain(1, 7, "a"));
 
     assertThat(subscriber.payloads()).containsExactly("a");
@@ -117,7 +117,7 @@ class InboundTest {
   }
 
   @Test
-  void puback_tells_that_nobody_has_subscribed() throws MalformedPacket {
+  void puback_reports_no_matching_subscribers() throws MalformedPacket {
     publish(inbound, new Packet.Publish(false, 1, false, "other", 7, Properties.NONE, new byte[0]));
 
     assertThat(publisher.received()).containsExactly(puback(7, ReasonCode.NO_MATCHING_SUBSCRIBERS));
@@ -222,7 +222,7 @@ class InboundTest {
   }
 
   @Test
-  void a_packet_id_of_qos_2_is_new_only_after_pubrel() throws MalformedPacket {
+  void a_qos_2_packet_id_can_be_reused_only_after_pubrel() throws MalformedPacket {
     publish(inbound, plain(2, 1, "a"));
 
     publish(inbound, plain(2, 1, "repeated"));
@@ -233,7 +233,7 @@ class InboundTest {
   }
 
   @Test
-  void a_refusal_of_the_store_is_told_and_counted() throws MalformedPacket {
+  void a_refusal_by_the_store_is_reported_and_counted() throws MalformedPacket {
     publish(inbound, retained(1, 1, "a"));
 
     node.lane.answer(FULL);
@@ -247,7 +247,7 @@ class InboundTest {
   }
 
   @Test
-  void a_refusal_of_the_store_closes_a_client_of_3_1_1() throws MalformedPacket {
+  void a_refusal_by_the_store_disconnects_an_mqtt_3_1_1_client() throws MalformedPacket {
     var old = node.connect("old", ProtocolVersion.MQTT_3_1_1, false, Properties.NONE);
     publish(old.inboundOnSingleNode(), retained(1, 1, "a"), ProtocolVersion.MQTT_3_1_1);
 
@@ -258,7 +258,7 @@ class InboundTest {
   }
 
   @Test
-  void a_client_of_3_1_1_gets_its_earlier_acknowledgements_before_a_refusal_closes_it()
+  void an_mqtt_3_1_1_client_gets_earlier_acknowledgements_before_a_refusal_disconnects_it()
       throws MalformedPacket {
     var old = node.connect("old", ProtocolVersion.MQTT_3_1_1, false, Properties.NONE);
     Inbound fromOld = old.inboundOnSingleNode();
@@ -311,7 +311,7 @@ class InboundTest {
   }
 
   @Test
-  void a_payload_above_the_limit_breaks_the_protocol() throws MalformedPacket {
+  void a_payload_above_the_limit_is_a_protocol_error() throws MalformedPacket {
     String largest = "x".repeat(FakeConnection.PAYLOAD_BYTES_MAX);
     publish(inbound, plain(0, 0, largest));
 
@@ -330,21 +330,21 @@ class InboundTest {
     assertThat(subscriber.payloads()).isEmpty();
     assertThat(publisher.connection.pauses).containsExactly(PauseReason.POLICY);
 
-    policy.questions.remove().accept(Policy.Verdict.ALLOW);
+    policy.pending.remove().accept(Policy.Verdict.ALLOW);
 
     assertThat(subscriber.payloads()).containsExactly("a");
     assertThat(publisher.connection.pauses).isEmpty();
   }
 
   @Test
-  void an_answer_of_rules_that_have_changed_does_not_count() throws MalformedPacket {
+  void the_verdict_of_a_replaced_policy_is_ignored() throws MalformedPacket {
     SlowPolicy before = useSlowPolicy();
     publish(inbound, plain(1, 1, "a"));
     SlowPolicy now = useSlowPolicy();
 
-    before.questions.remove().accept(Policy.Verdict.ALLOW);
+    before.pending.remove().accept(Policy.Verdict.ALLOW);
     node.runTasks();
-    now.questions.remove().accept(Policy.Verdict.DENY);
+    now.pending.remove().accept(Policy.Verdict.DENY);
 
     assertThat(subscriber.payloads()).isEmpty();
     assertThat(publisher.received())
@@ -355,7 +355,8 @@ class InboundTest {
   }
 
   @Test
-  void in_a_cluster_qos_1_takes_the_log_while_subscribers_may_be_unknown() throws MalformedPacket {
+  void in_a_cluster_qos_1_goes_through_the_log_while_subscribers_may_be_unknown()
+      throws MalformedPacket {
     Inbound clustered = publisher.inboundInCluster();
     publish(clustered, plain(1, 1, "a"));
     assertThat(subscriber.payloads()).isEmpty();
@@ -369,7 +370,8 @@ class InboundTest {
   }
 
   @Test
-  void in_a_cluster_qos_0_takes_the_log_only_behind_earlier_messages() throws MalformedPacket {
+  void in_a_cluster_qos_0_goes_through_the_log_only_behind_earlier_messages()
+      throws MalformedPacket {
     Inbound clustered = publisher.inboundInCluster();
     publish(clustered, retained(0, 0, "a"));
     publish(clustered, plain(0, 0, "b"));
@@ -391,7 +393,7 @@ class InboundTest {
     publish(inbound, retained(1, 1, "a"));
     SlowPolicy policy = useSlowPolicy();
     publish(inbound, plain(1, 2, "b"));
-    policy.questions.remove().accept(Policy.Verdict.FAILED);
+    policy.pending.remove().accept(Policy.Verdict.FAILED);
     node.runTasks();
     assertThat(publisher.connection.endedWith).isNull();
     assertThat(publisher.connection.pauses).isNotEmpty();

@@ -119,10 +119,10 @@ class WriteWaitTest {
     publishStored(1, "stalled");
     publish(0, false, "a");
 
-    node.pass(1_000);
+    node.advanceTime(1_000);
     node.runTasks();
     assertThat(subscriber.payloads()).containsExactly("a");
-    node.pass(60_000);
+    node.advanceTime(60_000);
     publish(0, false, "b");
     assertThat(subscriber.payloads()).containsExactly("b");
 
@@ -139,7 +139,7 @@ class WriteWaitTest {
       publishStored(1, "a");
       publish(0, false, "b");
       assertThat(isPaused()).isTrue();
-      node.pass(50);
+      node.advanceTime(50);
       node.lane.answer(STORED);
     }
   }
@@ -152,7 +152,7 @@ class WriteWaitTest {
 
     for (int write = 0; write < 6_000; write++) { // each write takes 10 ms
       publish(0, false, "b");
-      node.pass(10);
+      node.advanceTime(10);
       if (isPaused()) {
         waitedMillis += 10;
         publisher.connection.onNextResume = () -> publishStored(1, "a");

@@ -33,7 +33,7 @@ class AddressRangesTest {
   }
 
   @Test
-  void an_ipv4_address_inside_ipv6_is_the_ipv4_address() throws UnknownHostException {
+  void an_ipv4_mapped_address_is_treated_as_ipv4() throws UnknownHostException {
     byte[] wrapped = new byte[16];
     wrapped[10] = -1;
     wrapped[11] = -1;
@@ -47,7 +47,7 @@ class AddressRangesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "localhost", "10.0.0.0/33", "10.0.0/8", "::1/129", "10.0.0.0/x"})
-  void what_is_no_range_is_refused(String text) {
+  void an_invalid_range_is_rejected(String text) {
     assertThatThrownBy(() -> AddressRanges.parse(List.of(text)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("'" + text + "' is not an address range");

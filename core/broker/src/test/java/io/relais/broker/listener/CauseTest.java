@@ -21,7 +21,7 @@ class CauseTest {
 
     for (int end = 1; end <= connect.length; end++) {
       assertThat(Cause.ofOtherProtocol(Cause.Protocol.TLS, Arrays.copyOf(connect, end), 0, end))
-          .extracting(Cause::why, Cause::clientId)
+          .extracting(Cause::reason, Cause::clientId)
           .containsExactly(
               "it sent plain MQTT to a listener with TLS", end == connect.length ? "plug" : null);
     }
@@ -39,7 +39,7 @@ class CauseTest {
     "something new about a secret, the TLS handshake failed"
   })
   void the_error_of_a_tls_engine_is_named_and_never_quoted(String error, String expected) {
-    assertThat(TlsCauses.of(new SSLException("failed", new SSLException(error))).why())
+    assertThat(TlsCauses.of(new SSLException("failed", new SSLException(error))).reason())
         .contains(expected)
         .doesNotContain("secret");
   }

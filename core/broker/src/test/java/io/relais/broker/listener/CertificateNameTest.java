@@ -15,12 +15,12 @@ import javax.security.auth.x500.X500Principal;
 import org.junit.jupiter.api.Test;
 
 class CertificateNameTest {
-  private final CertificateAuthority authority = new CertificateAuthority("Tests");
+  private final CertificateAuthority ca = new CertificateAuthority("Tests");
 
   @Test
   void each_kind_of_name_is_found_and_the_first_of_several_counts() {
     Issued full =
-        authority.issue(
+        ca.issue(
             new X500Principal("CN=press-7,O=Works"),
             "DNS:press-7.example.com",
             "DNS:other.example.com",
@@ -35,9 +35,9 @@ class CertificateNameTest {
   }
 
   @Test
-  void a_certificate_without_such_a_name_gives_none() {
-    Issued bare = authority.issue(new X500Principal("O=Works"));
-    Issued addressOnly = authority.issue(new X500Principal("O=Works"), "IP:127.0.0.1");
+  void a_certificate_without_the_requested_kind_of_name_gives_null() {
+    Issued bare = ca.issue(new X500Principal("O=Works"));
+    Issued addressOnly = ca.issue(new X500Principal("O=Works"), "IP:127.0.0.1");
 
     for (CertificateName kind : EnumSet.complementOf(EnumSet.of(CertificateName.SUBJECT))) {
       assertThat(kind.of(bare.certificate())).isNull();
@@ -47,8 +47,8 @@ class CertificateNameTest {
   }
 
   @Test
-  void organizational_units_are_groups_beside_those_that_a_source_told() {
-    Issued inUnits = authority.issue(new X500Principal("CN=press-7,OU=night,OU=presses,O=Works"));
+  void organizational_units_are_added_to_the_groups_from_a_source() {
+    Issued inUnits = ca.issue(new X500Principal("CN=press-7,OU=night,OU=presses,O=Works"));
     Client client =
         new Client(
             "c",

@@ -18,7 +18,7 @@ class ConnectionAcceptorTest {
   private final ManualClock clock = new ManualClock();
 
   @Test
-  void without_descriptors_accepting_rests_and_the_log_says_once_a_minute_what_to_do() {
+  void without_file_descriptors_accepting_pauses_and_advice_is_logged_once_per_minute() {
     ListenerCounters counters = new ListenerCounters();
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     Logger logger = (Logger) LoggerFactory.getLogger(ConnectionAcceptor.class);

@@ -47,11 +47,11 @@ final class FuzzListener {
       listener =
           new Listener(
               options.settings(),
-              Nowhere::new,
+              UnboundServerChannel::new,
               group,
               group,
               _ -> new Receiver(),
-              _ -> new HeldMemory(Trial.STRANGERS_BYTES_MAX, () -> 0),
+              _ -> new HeldMemory(Trial.HANDSHAKE_BYTES_MAX, () -> 0),
               new ListenerCounters(),
               new RefusalLog(false),
               () -> false);
@@ -114,7 +114,7 @@ final class FuzzListener {
     return new Outcome(client, mqtt.toString(), answer.toString());
   }
 
-  private static final class Nowhere extends LocalServerChannel {
+  private static final class UnboundServerChannel extends LocalServerChannel {
     @Override
     protected void doBind(SocketAddress ignored) throws Exception {
       super.doBind(LocalAddress.ANY);

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ListenerSettingsTest {
   private static final Options TCP = Options.of(Transport.TCP);
 
-  private static void refused(Options options, String expectedMessage) {
+  private static void assertRejected(Options options, String expectedMessage) {
     assertThatThrownBy(options::settings)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("listener trial: ")
@@ -23,7 +23,7 @@ class ListenerSettingsTest {
   }
 
   @Test
-  void contradictions_are_named() {
+  void contradictory_settings_are_rejected_with_the_reason() {
     TlsSettings tls =
         new TlsSettings(
             Path.of("c"),
@@ -34,15 +34,17 @@ class ListenerSettingsTest {
             CertificateName.NONE,
             List.of());
 
-    refused(TCP.withTls(tls), "transport TCP takes no certificate");
-    refused(Options.of(Transport.TLS), "transport TLS needs a certificate and a private key");
-    refused(TCP.withProxies(true), "proxy-protocol without trusted-proxies refuses everyone");
-    refused(TCP.withProxies(true, "here"), "'here' is not an address range");
-    refused(TCP.withOrigins("here"), "allowed origin 'here'");
-    refused(TCP.withLimits(0, 0, Duration.ofSeconds(1)), "maximum-connections is 0");
-    refused(TCP.withLimits(1, -1, Duration.ofSeconds(1)), "connection-rate is -1");
-    refused(TCP.withLimits(1, 0, Duration.ZERO), "connect-timeout is PT0S");
-    refused(Options.of(Transport.UNIX).withBind("/" + "x".repeat(107)), "has 108 bytes");
+    assertRejected(TCP.withTls(tls), "transport TCP takes no certificate");
+    assertRejected(
+        Options.of(Transport.TLS), "transport TLS needs a certificate and a private key");
+    assertRejected(
+        TCP.withProxies(true), "proxy-protocol without trusted-proxies refuses everyone");
+    assertRejected(TCP.withProxies(true, "here"), "'here' is not an address range");
+    assertRejected(TCP.withOrigins("here"), "allowed origin 'here'");
+    assertRejected(TCP.withLimits(0, 0, Duration.ofSeconds(1)), "maximum-connections is 0");
+    assertRejected(TCP.withLimits(1, -1, Duration.ofSeconds(1)), "connection-rate is -1");
+    assertRejected(TCP.withLimits(1, 0, Duration.ZERO), "connect-timeout is PT0S");
+    assertRejected(Options.of(Transport.UNIX).withBind("/" + "x".repeat(107)), "has 108 bytes");
   }
 
   @ParameterizedTest
@@ -68,12 +70,12 @@ class ListenerSettingsTest {
     "::1:1883, write an IPv6 address in brackets",
     "127.0.0.1:65536, port 65536 is not between 0 and 65535"
   })
-  void bind_addresses_that_are_none_are_named(String text, String expectedMessage) {
-    refused(TCP.withBind(text), expectedMessage);
+  void invalid_bind_addresses_are_rejected_with_the_reason(String text, String expectedMessage) {
+    assertRejected(TCP.withBind(text), expectedMessage);
   }
 
   @Test
-  void tls_settings_that_contradict_themselves_are_named() {
+  void contradictory_tls_settings_are_rejected_with_the_reason() {
     Path file = Path.of("file");
 
     assertThatThrownBy(

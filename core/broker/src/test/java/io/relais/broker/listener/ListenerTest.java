@@ -34,12 +34,13 @@ class ListenerTest {
   @TempDir Path directory;
 
   @Test
-  void on_plain_tcp_the_connection_handler_is_alone_and_knows_its_peer() throws IOException {
+  void on_plain_tcp_the_connection_handler_is_the_only_handler_and_knows_its_peer()
+      throws IOException {
     try (Trial trial = new Trial(Options.of(Transport.TCP))) {
       try (Wire client = trial.connect()) {
         String echo = client.send("hello").readText(5);
 
-        Begun started = trial.begun();
+        Begun started = trial.awaitConnection();
         assertThat(echo).isEqualTo("hello");
         assertThat(started.active()).isTrue();
         assertThat(started.hasDeadline()).isFalse();
@@ -55,16 +56,18 @@ class ListenerTest {
   }
 
   @Test
-  void nio_serves_as_epoll_does() throws IOException {
+  void the_nio_transport_works_like_epoll() throws IOException {
     try (Trial trial = new Trial(Options.of(Transport.TCP), NioIoHandler.newFactory());
         Wire client = trial.connect()) {
       assertThat(client.send("hello").readText(5)).isEqualTo("hello");
-      assertThat(trial.begun().peer().address()).isEqualTo(client.socket().getLocalSocketAddress());
+      assertThat(trial.awaitConnection().peer().address())
+          .isEqualTo(client.socket().getLocalSocketAddress());
     }
   }
 
   @Test
-  void above_maximum_connections_a_client_reads_the_end_and_no_reset() throws IOException {
+  void above_maximum_connections_a_client_gets_a_clean_close_instead_of_a_reset()
+      throws IOException {
     try (Trial trial =
             new Trial(Options.of(Transport.TCP).withLimits(1, 0, Duration.ofSeconds(9)));
         Wire first = trial.connect()) {
@@ -82,7 +85,7 @@ class ListenerTest {
   }
 
   @Test
-  void a_place_that_becomes_free_is_given_again() throws IOException {
+  void a_freed_connection_slot_is_reused() throws IOException {
     try (Trial trial =
         new Trial(Options.of(Transport.TCP).withLimits(1, 0, Duration.ofSeconds(9)))) {
       try (Wire first = trial.connect()) {
@@ -122,7 +125,8 @@ class ListenerTest {
   }
 
   @Test
-  void after_stop_accepting_those_that_are_in_are_served_and_nobody_gets_in() throws IOException {
+  void after_stop_accepting_existing_connections_are_served_and_new_ones_refused()
+      throws IOException {
     try (Trial trial = new Trial(Options.of(Transport.TCP));
         Wire client = trial.connect()) {
       client.send("a").read(1);
@@ -136,7 +140,7 @@ class ListenerTest {
   }
 
   @Test
-  void a_port_in_use_is_named() throws IOException {
+  void a_port_in_use_is_reported() throws IOException {
     try (ServerSocket taken = new ServerSocket(0)) {
       String bind = "127.0.0.1:" + taken.getLocalPort();
 
@@ -183,21 +187,21 @@ class ListenerTest {
   }
 
   @Test
-  void an_address_of_another_machine_is_named() {
+  void a_bind_address_of_another_machine_is_reported() {
     assertThatThrownBy(() -> new Trial(Options.of(Transport.TCP).withBind("192.0.2.1:0")))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("192.0.2.1:0: this machine does not have that address");
   }
 
   @Test
-  void a_host_that_does_not_exist_is_named() {
+  void an_unknown_host_name_is_reported() {
     assertThatThrownBy(() -> new Trial(Options.of(Transport.TCP).withBind("nowhere.invalid:0")))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("nowhere.invalid:0: the host name is unknown");
   }
 
   @Test
-  void a_unix_socket_serves_user_and_group_and_is_removed_at_the_end() throws IOException {
+  void a_unix_socket_is_accessible_to_user_and_group_and_is_removed_on_close() throws IOException {
     for (var io : java.util.List.of(Sockets.ioHandlers(), NioIoHandler.newFactory())) {
       Path path = directory.resolve("relais.sock");
       try (Trial trial = new Trial(Options.of(Transport.UNIX).withBind(path.toString()), io);
@@ -209,7 +213,7 @@ class ListenerTest {
         assertThat(echo.array()).isEqualTo(Trial.bytes("hello"));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
             .isEqualTo("rw-rw----");
-        assertThat(trial.begun().pipeline()).contains("Echo");
+        assertThat(trial.awaitConnection().pipeline()).contains("Echo");
       }
 
       assertThat(path).doesNotExist();
@@ -231,7 +235,7 @@ class ListenerTest {
   }
 
   @Test
-  void a_unix_socket_that_lives_is_left_alone() throws IOException {
+  void a_unix_socket_that_is_in_use_is_left_alone() throws IOException {
     Path path = directory.resolve("relais.sock");
     try (ServerSocketChannel living = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       living.bind(UnixDomainSocketAddress.of(path));
@@ -245,7 +249,7 @@ class ListenerTest {
   }
 
   @Test
-  void a_file_in_the_place_of_a_unix_socket_is_left_alone() throws IOException {
+  void a_regular_file_at_the_socket_path_is_left_alone() throws IOException {
     Path path = Files.writeString(directory.resolve("relais.sock"), "precious");
 
     assertThatThrownBy(() -> new Trial(Options.of(Transport.UNIX).withBind(path.toString())))
@@ -256,7 +260,7 @@ class ListenerTest {
   }
 
   @Test
-  void a_unix_socket_in_no_directory_is_named() {
+  void a_missing_socket_directory_is_reported() {
     Path path = directory.resolve("none").resolve("relais.sock");
 
     assertThatThrownBy(() -> new Trial(Options.of(Transport.UNIX).withBind(path.toString())))

@@ -50,7 +50,8 @@ class OpenSslClientTest {
     "-groups X448:P-256, 'New, TLSv1.3'",
     "-servername ::1 -alpn mqtt, 'New, TLSv1.3'"
   })
-  void a_client_with_unusual_wishes_is_served(String options, String expected) throws IOException {
+  void a_client_with_unusual_tls_options_is_served(String options, String expected)
+      throws IOException {
     try (Trial trial = serve("RSA", ClientCertificate.NONE)) {
       assertThat(talk(trial, options)).contains(expected, ECHO);
     }
@@ -84,7 +85,8 @@ class OpenSslClientTest {
     "ECDHE-RSA-AES256-SHA384, -tls1_2 -cipher AESGCM",
     "ECDHE-RSA-AES128-GCM-SHA256, -tls1_2 -cipher AES256"
   })
-  void suites_that_are_left_out_are_refused(String only, String options) throws IOException {
+  void cipher_suites_that_are_not_configured_are_refused(String only, String options)
+      throws IOException {
     try (Trial trial = serve("RSA", ClientCertificate.NONE, only)) {
       assertThat(talk(trial, options)).contains("alert handshake failure");
       assertThat(talk(trial, only.startsWith("TLS") ? "-tls1_3" : "-tls1_2")).contains(only, ECHO);
@@ -121,7 +123,8 @@ class OpenSslClientTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"-tls1_2", "-tls1_3"})
-  void a_session_does_not_cross_to_a_listener_with_other_trust(String version) throws IOException {
+  void a_session_cannot_be_resumed_on_a_listener_with_other_trust_settings(String version)
+      throws IOException {
     try (Trial open = serve("EC", ClientCertificate.NONE);
         Trial optional = serve("EC", ClientCertificate.OPTIONAL);
         Trial strict = serve("EC", ClientCertificate.REQUIRED)) {
@@ -135,7 +138,7 @@ class OpenSslClientTest {
   }
 
   @Test
-  void a_session_is_of_no_use_once_its_client_certificate_has_expired() throws IOException {
+  void a_session_cannot_be_resumed_after_its_client_certificate_has_expired() throws IOException {
     try (Trial trial = serve("EC", ClientCertificate.REQUIRED)) {
       talk(trial, "-cert EC -key EC.key -sess_out lasting");
       Instant end = Instant.now().plusSeconds(6);

@@ -38,20 +38,21 @@ class OriginRuleTest {
         "http://localhost:8083, localhost:8083, true, true",
         "http://other.example.com, -, false, false"
       })
-  void origins_are_judged(String origin, String host, boolean confined, boolean allowed) {
+  void origins_are_allowed_or_refused_as_expected(
+      String origin, String host, boolean confined, boolean allowed) {
     OriginRule rule = OriginRule.of(List.of("https://app.example.com", "http://*:18083"));
 
     assertThat(rule.allows(origin, host, confined)).isEqualTo(allowed);
   }
 
   @Test
-  void a_star_is_any_page() {
+  void a_wildcard_allows_any_origin() {
     assertThat(OriginRule.of(List.of("*")).allows("null", null, true)).isTrue();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"app.example.com", "https://app.example.com/page", "https://", ""})
-  void what_is_no_origin_is_refused_in_settings(String text) {
+  void an_invalid_origin_in_the_settings_is_rejected(String text) {
     assertThatThrownBy(() -> OriginRule.of(List.of(text)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("'" + text + "' must be of the form https://host");

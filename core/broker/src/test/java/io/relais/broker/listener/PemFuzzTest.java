@@ -18,10 +18,9 @@ import java.util.List;
 class PemFuzzTest implements FuzzTarget {
   private static final Path FILE = Path.of("fuzz.pem");
 
-  private final CertificateAuthority authority = new CertificateAuthority("fuzz");
+  private final CertificateAuthority ca = new CertificateAuthority("fuzz");
   private final List<CertificateAuthority.Issued> issued =
-      List.of(
-          authority.issue("a", "EC"), authority.issue("b", "RSA"), authority.issue("c", "Ed25519"));
+      List.of(ca.issue("a", "EC"), ca.issue("b", "RSA"), ca.issue("c", "Ed25519"));
 
   @Override
   public List<byte[]> seeds() throws Exception {
@@ -30,9 +29,10 @@ class PemFuzzTest implements FuzzTarget {
       String certificate = CertificateAuthority.pem(credential.certificate());
       String key = CertificateAuthority.pem(credential.pair().getPrivate());
       String oldKey = PemTest.traditionalPem(credential.pair().getPrivate());
-      seeds.addAll(List.of(certificate + key, opened(certificate), opened(key), opened(oldKey)));
-      seeds.add(opened(certificate).split("=", 3)[2]); // DER
-      seeds.add(opened(key).split("=", 3)[2]);
+      seeds.addAll(
+          List.of(certificate + key, unwrapPem(certificate), unwrapPem(key), unwrapPem(oldKey)));
+      seeds.add(unwrapPem(certificate).split("=", 3)[2]); // DER
+      seeds.add(unwrapPem(key).split("=", 3)[2]);
       seeds.add("a comment\r\n" + oldKey + certificate);
     }
     seeds.add("=ENCRYPTED PRIVATE KEY=a");
@@ -42,7 +42,7 @@ class PemFuzzTest implements FuzzTarget {
     return FuzzTarget.texts(seeds.toArray(String[]::new));
   }
 
-  private static String opened(String block) {
+  private static String unwrapPem(String block) {
     String[] parts = block.split("-----", -1);
     byte[] der = Base64.getMimeDecoder().decode(parts[2]);
     return "=" + parts[1].substring("BEGIN ".length()) + "=" + new String(der, ISO_8859_1);
@@ -50,12 +50,14 @@ class PemFuzzTest implements FuzzTarget {
 
   @Override
   public void parse(byte[] input) throws IOException {
-    var file = new TlsFile(FILE, closed(input));
+    var file = new TlsFile(FILE, wrapInPem(input));
     read(() -> Identity.of(file, file, null));
     read(
         () ->
             Identity.of(
-                file, new TlsFile(FILE, closed("=RSA PRIVATE KEY=a".getBytes(ISO_8859_1))), null));
+                file,
+                new TlsFile(FILE, wrapInPem("=RSA PRIVATE KEY=a".getBytes(ISO_8859_1))),
+                null));
     for (CertificateAuthority.Issued credential : issued) {
       var certificate =
           new TlsFile(
@@ -64,7 +66,7 @@ class PemFuzzTest implements FuzzTarget {
     }
   }
 
-  private static byte[] closed(byte[] input) {
+  private static byte[] wrapInPem(byte[] input) {
     String[] parts = new String(input, ISO_8859_1).split("=", 3);
     if (parts.length < 3 || !parts[0].isEmpty()) {
       return input;

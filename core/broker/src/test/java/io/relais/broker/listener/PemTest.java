@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Test;
 class PemTest {
   private static final Path FILE = Path.of("a.pem");
 
-  private final CertificateAuthority authority = new CertificateAuthority("ca");
+  private final CertificateAuthority ca = new CertificateAuthority("ca");
 
   private void read(byte[] key) throws IOException {
     Identity.of(
-        new TlsFile(FILE, CertificateAuthority.pem(authority.certificate()).getBytes(US_ASCII)),
+        new TlsFile(FILE, CertificateAuthority.pem(ca.certificate()).getBytes(US_ASCII)),
         new TlsFile(FILE, key),
         null);
   }
@@ -42,7 +42,7 @@ class PemTest {
   }
 
   @Test
-  void an_encrypted_key_of_the_old_format_is_called_encrypted() {
+  void an_encrypted_key_in_the_traditional_format_is_reported_as_encrypted() {
     byte[] key =
         block("EC PRIVATE KEY", "Proc-Type: 4,ENCRYPTED\nDEK-Info: AES-128-CBC,00\n\nAAAA");
 

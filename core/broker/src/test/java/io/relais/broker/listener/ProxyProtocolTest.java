@@ -47,7 +47,7 @@ class ProxyProtocolTest {
         Wire proxy = trial.connect()) {
       String echo = proxy.send(V1 + "hello").readText(5);
 
-      Peer peer = trial.begun().peer();
+      Peer peer = trial.awaitConnection().peer();
       assertThat(echo).isEqualTo("hello");
       assertThat(peer.address()).isEqualTo(address("203.0.113.7", 54321));
       assertThat(peer.socketAddress()).isEqualTo(proxy.socket().getLocalSocketAddress());
@@ -56,12 +56,12 @@ class ProxyProtocolTest {
   }
 
   @Test
-  void version_1_speaks_ipv6() throws IOException {
+  void version_1_supports_ipv6() throws IOException {
     try (Trial trial = new Trial(TRUSTING);
         Wire proxy = trial.connect()) {
       proxy.send("PROXY TCP6 2001:db8::7 ::1 54321 1883\r\n" + "a").read(1);
 
-      assertThat(trial.begun().peer().address()).isEqualTo(address("2001:db8::7", 54321));
+      assertThat(trial.awaitConnection().peer().address()).isEqualTo(address("2001:db8::7", 54321));
     }
   }
 
@@ -79,7 +79,7 @@ class ProxyProtocolTest {
         Wire proxy = trial.connect()) {
       proxy.send("PRO").send("XY " + fields + "\r").send("\na").read(1);
 
-      assertThat(trial.begun().peer().address()).isEqualTo(address(source, port));
+      assertThat(trial.awaitConnection().peer().address()).isEqualTo(address(source, port));
     }
   }
 
@@ -89,12 +89,13 @@ class ProxyProtocolTest {
         Wire proxy = trial.connect()) {
       proxy.send("PROXY UNKNOWN\r\n" + "a").read(1);
 
-      assertThat(trial.begun().peer().address()).isEqualTo(proxy.socket().getLocalSocketAddress());
+      assertThat(trial.awaitConnection().peer().address())
+          .isEqualTo(proxy.socket().getLocalSocketAddress());
     }
   }
 
   @Test
-  void version_2_gives_the_address_of_the_client_byte_by_byte() throws IOException {
+  void a_version_2_header_that_arrives_byte_by_byte_gives_the_client_address() throws IOException {
     try (Trial trial = new Trial(TRUSTING);
         Wire proxy = trial.connect()) {
       for (byte next : hex(V2_SIGNATURE + "2111" + "000c" + V2_TCP4_ADDRESSES)) {
@@ -103,34 +104,35 @@ class ProxyProtocolTest {
       String echo = proxy.send("hello").readText(5);
 
       assertThat(echo).isEqualTo("hello");
-      assertThat(trial.begun().peer().address()).isEqualTo(address("203.0.113.7", 54321));
+      assertThat(trial.awaitConnection().peer().address()).isEqualTo(address("203.0.113.7", 54321));
     }
   }
 
   @Test
-  void version_2_speaks_ipv6() throws IOException {
+  void version_2_supports_ipv6() throws IOException {
     String addresses =
         "20010db8000000000000000000000007" + "00000000000000000000000000000001" + "d431" + "075b";
     try (Trial trial = new Trial(TRUSTING);
         Wire proxy = trial.connect()) {
       proxy.send(hex(V2_SIGNATURE + "2121" + "0024" + addresses)).send("a").read(1);
 
-      assertThat(trial.begun().peer().address()).isEqualTo(address("2001:db8::7", 54321));
+      assertThat(trial.awaitConnection().peer().address()).isEqualTo(address("2001:db8::7", 54321));
     }
   }
 
   @Test
-  void version_2_local_is_the_proxy_itself() throws IOException {
+  void version_2_local_gives_the_address_of_the_proxy() throws IOException {
     try (Trial trial = new Trial(TRUSTING);
         Wire proxy = trial.connect()) {
       proxy.send(hex(V2_SIGNATURE + "2000" + "0000")).send("a").read(1);
 
-      assertThat(trial.begun().peer().address()).isEqualTo(proxy.socket().getLocalSocketAddress());
+      assertThat(trial.awaitConnection().peer().address())
+          .isEqualTo(proxy.socket().getLocalSocketAddress());
     }
   }
 
   @Test
-  void version_2_says_that_the_client_speaks_tls_and_other_extensions_are_passed_over()
+  void version_2_reports_that_the_client_uses_tls_and_unknown_extensions_are_skipped()
       throws IOException {
     String unknown = "e00003" + "616263";
     String tls = "20" + "0005" + "01" + "00000000";
@@ -141,7 +143,7 @@ class ProxyProtocolTest {
           .send("a")
           .read(1);
 
-      assertThat(trial.begun().peer().secure()).isTrue();
+      assertThat(trial.awaitConnection().peer().secure()).isTrue();
     }
   }
 
@@ -166,7 +168,7 @@ class ProxyProtocolTest {
         "PROXY UNKNOWN and a line that is too long, because it has not ended after one hundred and eight bytes of text",
         "PUT / HTTP/1.1\r\n\r\n"
       })
-  void what_is_no_header_is_refused(String bytes) throws IOException {
+  void an_invalid_header_is_refused(String bytes) throws IOException {
     try (Trial trial = new Trial(TRUSTING);
         Wire client = trial.connect()) {
       client.send(bytes);
@@ -178,8 +180,7 @@ class ProxyProtocolTest {
   }
 
   @Test
-  void a_header_that_does_not_come_is_waited_for_no_longer_than_connect_timeout()
-      throws IOException {
+  void an_incomplete_header_is_closed_after_the_connect_timeout() throws IOException {
     try (Trial trial = new Trial(TRUSTING.withLimits(10, 0, Duration.ofMillis(200)));
         Wire client = trial.connect()) {
       client.send("PROXY TCP4 ");
@@ -190,7 +191,7 @@ class ProxyProtocolTest {
   }
 
   @Test
-  void a_socket_that_is_reset_amid_the_header_counts_as_one_that_left() throws IOException {
+  void a_reset_during_the_header_counts_as_abandoned() throws IOException {
     try (Trial trial = new Trial(TRUSTING)) {
       try (Wire client = trial.connect()) {
         client.send("PROXY TCP4 ").socket().setSoLinger(true, 0); // makes close() send a TCP reset
@@ -202,17 +203,17 @@ class ProxyProtocolTest {
   }
 
   @Test
-  void a_listener_without_the_protocol_takes_a_header_for_what_the_client_says()
-      throws IOException {
+  void a_listener_without_proxy_protocol_treats_a_header_as_client_data() throws IOException {
     try (Trial trial = new Trial(Options.of(Transport.TCP).withProxies(false, "127.0.0.0/8"));
         Wire client = trial.connect()) {
       assertThat(client.send(V1).readText(V1.length())).isEqualTo(V1);
-      assertThat(trial.begun().peer().address()).isEqualTo(client.socket().getLocalSocketAddress());
+      assertThat(trial.awaitConnection().peer().address())
+          .isEqualTo(client.socket().getLocalSocketAddress());
     }
   }
 
   @Test
-  void the_header_stands_in_front_of_tls() throws IOException {
+  void the_header_precedes_the_tls_handshake() throws IOException {
     CertificateAuthority ca = new CertificateAuthority("Tests");
     Path certificate = directory.resolve("server.pem");
     Path key = directory.resolve("server.key");
@@ -234,7 +235,7 @@ class ProxyProtocolTest {
           Wire proxy = trial.connect().send(header);
           Wire client = proxy.secured(ca.sslContext(null))) {
         assertThat(client.send("hello").readText(5)).isEqualTo("hello");
-        Peer peer = trial.begun().peer();
+        Peer peer = trial.awaitConnection().peer();
         assertThat(peer.address()).isEqualTo(address("203.0.113.7", 54321));
         assertThat(peer.secure()).isTrue();
       }
@@ -253,7 +254,7 @@ class ProxyProtocolTest {
 
       assertThat(proxy.readHttpHead()).startsWith("HTTP/1.1 101 ");
       assertThat(proxy.read(9)).isEqualTo(Trial.bytes("\u0082\u00070\u0005hello"));
-      assertThat(trial.begun().peer().address()).isEqualTo(address("203.0.113.7", 54321));
+      assertThat(trial.awaitConnection().peer().address()).isEqualTo(address("203.0.113.7", 54321));
     }
   }
 
@@ -271,13 +272,13 @@ class ProxyProtocolTest {
     "REQUIRED, 01,",
     "OPTIONAL, 07,"
   })
-  void a_reported_name_counts_only_where_it_is_wanted(
+  void a_name_reported_by_the_proxy_is_used_only_if_configured(
       ProxyTls proxyTls, String flags, @Nullable String name) throws IOException {
     try (Trial trial = new Trial(TRUSTING, Duration.ofSeconds(30), proxyTls);
         Wire proxy = trial.connect()) {
       proxy.send(withTls("21", flags, 0, "7a6fc3a9")).send("a").read(1);
 
-      assertThat(trial.begun().peer())
+      assertThat(trial.awaitConnection().peer())
           .extracting(Peer::certifiedName, Peer::forwarded)
           .containsExactly(name, true);
     }

@@ -35,16 +35,16 @@ class RevocationListsTest {
   private final Instant yesterday = Instant.now().minusSeconds(86_400);
 
   @TempDir Path directory;
-  private final CertificateAuthority authority = new CertificateAuthority("Tests");
-  private final Issued good = authority.issue("good", "EC");
-  private final Issued stolen = authority.issue("stolen", "EC");
+  private final CertificateAuthority ca = new CertificateAuthority("Tests");
+  private final Issued good = ca.issue("good", "EC");
+  private final Issued stolen = ca.issue("stolen", "EC");
   private final Logger logger = (Logger) LoggerFactory.getLogger(TlsIdentity.class);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
   @BeforeEach
   void begin() throws IOException {
-    authority.issue("localhost", "EC").write(file("server.pem"), file("server.key"));
-    authority.write(file("ca.pem"));
+    ca.issue("localhost", "EC").write(file("server.pem"), file("server.key"));
+    ca.write(file("ca.pem"));
     log.start();
     logger.addAppender(log);
   }
@@ -75,11 +75,11 @@ class RevocationListsTest {
     return new Trial(Options.of(Transport.TLS).withTls(settings));
   }
 
-  private boolean letsIn(Trial trial, Issued presented, String... versions) {
-    return letsIn(trial, authority.sslContext(presented), versions);
+  private boolean accepts(Trial trial, Issued presented, String... versions) {
+    return accepts(trial, ca.sslContext(presented), versions);
   }
 
-  private boolean letsIn(Trial trial, SSLContext withSessions, String... versions) {
+  private boolean accepts(Trial trial, SSLContext withSessions, String... versions) {
     try (Wire plain = trial.connect();
         Wire client = plain.secured(withSessions, versions)) {
       return client.send("a").readText(1).equals("a"); // with TLS 1.3, a rejection shows only here
@@ -99,11 +99,11 @@ class RevocationListsTest {
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
   void a_certificate_that_was_revoked_is_refused_and_others_are_not(String version)
       throws IOException {
-    Files.writeString(crl(), CertificateAuthority.pem(authority.revoked(tomorrow, stolen)));
+    Files.writeString(crl(), CertificateAuthority.pem(ca.revoked(tomorrow, stolen)));
 
     try (Trial trial = serve(ClientCertificate.REQUIRED)) {
-      assertThat(letsIn(trial, good, version)).isTrue();
-      assertThat(letsIn(trial, stolen, version)).isFalse();
+      assertThat(accepts(trial, good, version)).isTrue();
+      assertThat(accepts(trial, stolen, version)).isFalse();
 
       await().atMost(10, SECONDS).until(() -> trial.counters().get(Refusal.TLS) == 1);
     }
@@ -111,35 +111,35 @@ class RevocationListsTest {
   }
 
   @Test
-  void a_list_in_der_is_read_and_a_new_one_taken_up() throws Exception {
-    Files.write(crl(), authority.revoked(tomorrow).getEncoded());
+  void a_list_in_der_format_is_read_and_reloaded_when_it_changes() throws Exception {
+    Files.write(crl(), ca.revoked(tomorrow).getEncoded());
 
     try (Trial trial = serve(ClientCertificate.OPTIONAL)) {
-      SSLContext resuming = authority.sslContext(stolen);
-      assertThat(letsIn(trial, resuming)).isTrue();
-      Files.write(crl(), authority.revoked(tomorrow, stolen).getEncoded());
+      SSLContext resuming = ca.sslContext(stolen);
+      assertThat(accepts(trial, resuming)).isTrue();
+      Files.write(crl(), ca.revoked(tomorrow, stolen).getEncoded());
 
-      await().atMost(10, SECONDS).until(() -> !letsIn(trial, stolen));
-      assertThat(letsIn(trial, resuming)).isFalse();
-      assertThat(letsIn(trial, good)).isTrue();
+      await().atMost(10, SECONDS).until(() -> !accepts(trial, stolen));
+      assertThat(accepts(trial, resuming)).isFalse();
+      assertThat(accepts(trial, good)).isTrue();
     }
   }
 
   @Test
-  void with_a_list_that_is_over_no_certificate_is_trusted_until_there_is_a_new_one()
+  void with_an_expired_list_no_certificate_is_trusted_until_the_list_is_replaced()
       throws IOException {
-    Files.writeString(crl(), CertificateAuthority.pem(authority.revoked(yesterday, stolen)));
+    Files.writeString(crl(), CertificateAuthority.pem(ca.revoked(yesterday, stolen)));
 
     try (Trial trial = serve(ClientCertificate.OPTIONAL)) {
-      assertThat(letsIn(trial, good)).isFalse();
+      assertThat(accepts(trial, good)).isFalse();
       assertThat(warnings()).hasSize(1);
       assertThat(warnings().getFirst())
           .contains(
               crl() + ": the revocation list from CN=Tests expired at " + truncated(yesterday));
-      Files.writeString(crl(), CertificateAuthority.pem(authority.revoked(tomorrow, stolen)));
+      Files.writeString(crl(), CertificateAuthority.pem(ca.revoked(tomorrow, stolen)));
 
-      await().atMost(10, SECONDS).until(() -> letsIn(trial, good));
-      assertThat(letsIn(trial, stolen)).isFalse();
+      await().atMost(10, SECONDS).until(() -> accepts(trial, good));
+      assertThat(accepts(trial, stolen)).isFalse();
     }
   }
 
@@ -149,60 +149,60 @@ class RevocationListsTest {
 
   @Test
   @Tag("modules")
-  void a_list_that_ends_while_it_is_in_force_shuts_certificates_out() throws IOException {
+  void certificates_are_refused_once_the_loaded_list_expires() throws IOException {
     Instant soon = Instant.now().plusSeconds(4);
-    Files.writeString(crl(), CertificateAuthority.pem(authority.revoked(soon)));
+    Files.writeString(crl(), CertificateAuthority.pem(ca.revoked(soon)));
 
     try (Trial trial = serve(ClientCertificate.REQUIRED)) {
-      assertThat(letsIn(trial, good)).isTrue();
+      assertThat(accepts(trial, good)).isTrue();
 
-      await().atMost(15, SECONDS).until(() -> !letsIn(trial, good));
+      await().atMost(15, SECONDS).until(() -> !accepts(trial, good));
       assertThat(warnings()).hasSize(1);
     }
   }
 
   @Test
   @Tag("modules")
-  void a_list_that_becomes_unreadable_shuts_certificates_out_and_is_logged_once()
-      throws IOException {
-    Files.writeString(crl(), CertificateAuthority.pem(authority.revoked(tomorrow)));
+  void a_list_that_becomes_unreadable_blocks_certificates_and_is_logged_once() throws IOException {
+    Files.writeString(crl(), CertificateAuthority.pem(ca.revoked(tomorrow)));
 
     try (Trial trial = serve(ClientCertificate.REQUIRED)) {
-      assertThat(letsIn(trial, good)).isTrue();
+      assertThat(accepts(trial, good)).isTrue();
       Files.delete(crl());
 
-      await().atMost(15, SECONDS).until(() -> !letsIn(trial, good));
+      await().atMost(15, SECONDS).until(() -> !accepts(trial, good));
       assertThat(warnings()).hasSize(1);
       assertThat(warnings().getFirst())
           .contains("clients with certificates are refused")
           .contains(crl() + ": not found");
-      Files.writeString(crl(), CertificateAuthority.pem(authority.revoked(tomorrow)));
-      await().atMost(10, SECONDS).until(() -> letsIn(trial, good));
+      Files.writeString(crl(), CertificateAuthority.pem(ca.revoked(tomorrow)));
+      await().atMost(10, SECONDS).until(() -> accepts(trial, good));
     }
   }
 
   @Test
-  void a_list_of_another_authority_says_nothing_of_this_one() throws IOException {
+  void a_certificate_is_refused_if_the_only_list_is_from_another_ca() throws IOException {
     Files.writeString(
         crl(), CertificateAuthority.pem(new CertificateAuthority("Others").revoked(tomorrow)));
 
     try (Trial trial = serve(ClientCertificate.REQUIRED)) {
-      assertThat(letsIn(trial, good)).isFalse();
+      assertThat(accepts(trial, good)).isFalse();
     }
   }
 
   @Test
-  void a_list_that_somebody_else_signed_counts_for_nothing() throws IOException {
+  void a_certificate_is_refused_if_the_list_has_a_wrong_signature() throws IOException {
     Files.writeString(
         crl(), CertificateAuthority.pem(new CertificateAuthority("Tests").revoked(tomorrow)));
 
     try (Trial trial = serve(ClientCertificate.REQUIRED)) {
-      assertThat(letsIn(trial, good)).isFalse();
+      assertThat(accepts(trial, good)).isFalse();
     }
   }
 
   @Test
-  void a_file_that_is_no_list_is_named_when_binding() throws IOException, GeneralSecurityException {
+  void a_missing_or_invalid_list_file_is_reported_when_binding()
+      throws IOException, GeneralSecurityException {
     assertThatThrownBy(() -> serve(ClientCertificate.REQUIRED))
         .isInstanceOf(IOException.class)
         .hasMessage("listener trial: " + crl() + ": not found");

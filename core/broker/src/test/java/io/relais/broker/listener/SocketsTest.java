@@ -21,7 +21,7 @@ class SocketsTest {
   private static final int BUFFER_BYTES = 100_000;
 
   @Test
-  void the_room_of_a_socket_shrinks_when_its_peer_does_not_read() throws Exception {
+  void the_free_send_buffer_shrinks_when_the_peer_does_not_read() throws Exception {
     assumeTrue(Epoll.isAvailable());
     var loops = new MultiThreadIoEventLoopGroup(1, Sockets.ioHandlers());
     try (var server = new ServerSocket()) {

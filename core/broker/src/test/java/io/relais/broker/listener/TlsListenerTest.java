@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 class TlsListenerTest {
   @TempDir Path directory;
-  private final CertificateAuthority authority = new CertificateAuthority("Tests");
+  private final CertificateAuthority ca = new CertificateAuthority("Tests");
 
   private Path certificate() {
     return directory.resolve("server.pem");
@@ -52,7 +52,7 @@ class TlsListenerTest {
   }
 
   private Trial serve(ClientCertificate clientCertificate) throws IOException {
-    authority.write(directory.resolve("ca.pem"));
+    ca.write(directory.resolve("ca.pem"));
     return new Trial(Options.of(Transport.TLS).withTls(tls(clientCertificate)));
   }
 
@@ -63,14 +63,14 @@ class TlsListenerTest {
   @ParameterizedTest
   @ValueSource(strings = {"RSA", "EC", "Ed25519"})
   @Tag("modules")
-  void every_kind_of_key_serves(String kind) throws IOException {
-    authority.issue("localhost", kind).write(certificate(), key());
+  void every_key_type_is_supported(String kind) throws IOException {
+    ca.issue("localhost", kind).write(certificate(), key());
 
     try (Trial trial = serve(ClientCertificate.NONE);
         Wire plain = trial.connect();
-        Wire client = plain.secured(authority.sslContext(null))) {
+        Wire client = plain.secured(ca.sslContext(null))) {
       assertThat(client.send("hello").readText(5)).isEqualTo("hello");
-      Trial.Begun started = trial.begun();
+      Trial.Begun started = trial.awaitConnection();
       assertThat(started.peer().secure()).isTrue();
       assertThat(started.peer().certificate()).isNull();
       assertThat(started.active()).isTrue();
@@ -80,34 +80,34 @@ class TlsListenerTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"RSA", "EC"})
-  void keys_in_their_old_forms_serve(String kind) throws IOException {
-    Issued issued = authority.issue("localhost", kind);
+  void keys_in_traditional_pem_formats_are_supported(String kind) throws IOException {
+    Issued issued = ca.issue("localhost", kind);
     issued.write(certificate(), key());
     Files.writeString(key(), PemTest.traditionalPem(issued.pair().getPrivate()));
     assertThat(key()).content().startsWith("-----BEGIN " + kind + " PRIVATE KEY-----");
 
     try (Trial trial = serve(ClientCertificate.NONE);
         Wire plain = trial.connect();
-        Wire client = plain.secured(authority.sslContext(null))) {
+        Wire client = plain.secured(ca.sslContext(null))) {
       assertThat(client.send("hello").readText(5)).isEqualTo("hello");
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-  void both_versions_are_spoken(String version) throws IOException {
-    authority.issue("localhost", "EC").write(certificate(), key());
+  void tls_1_2_and_1_3_are_supported(String version) throws IOException {
+    ca.issue("localhost", "EC").write(certificate(), key());
 
     try (Trial trial = serve(ClientCertificate.NONE);
         Wire plain = trial.connect();
-        Wire client = plain.secured(authority.sslContext(null), version)) {
+        Wire client = plain.secured(ca.sslContext(null), version)) {
       assertThat(session(client).getProtocol()).isEqualTo(version);
     }
   }
 
   @Test
   void a_version_that_is_not_configured_is_refused_and_counted() throws IOException {
-    authority.issue("localhost", "EC").write(certificate(), key());
+    ca.issue("localhost", "EC").write(certificate(), key());
     TlsSettings newest =
         new TlsSettings(
             certificate(),
@@ -120,7 +120,7 @@ class TlsListenerTest {
 
     try (Trial trial = new Trial(Options.of(Transport.TLS).withTls(newest));
         Wire plain = trial.connect()) {
-      assertThatThrownBy(() -> plain.secured(authority.sslContext(null), "TLSv1.2"))
+      assertThatThrownBy(() -> plain.secured(ca.sslContext(null), "TLSv1.2"))
           .isInstanceOf(SSLException.class);
 
       await().atMost(10, SECONDS).until(() -> trial.counters().get(Refusal.TLS) == 1);
@@ -130,23 +130,24 @@ class TlsListenerTest {
 
   @Test
   void a_client_certificate_becomes_part_of_the_peer() throws IOException {
-    authority.issue("localhost", "EC").write(certificate(), key());
-    Issued clientIdentity = authority.issue("sensor-7", "EC");
+    ca.issue("localhost", "EC").write(certificate(), key());
+    Issued clientIdentity = ca.issue("sensor-7", "EC");
 
     try (Trial trial = serve(ClientCertificate.REQUIRED);
         Wire plain = trial.connect();
-        Wire client = plain.secured(authority.sslContext(clientIdentity))) {
+        Wire client = plain.secured(ca.sslContext(clientIdentity))) {
       client.send("a").read(1);
 
-      Peer peer = trial.begun().peer();
+      Peer peer = trial.awaitConnection().peer();
       assertThat(peer.certificate()).isEqualTo(clientIdentity.certificate());
       assertThat(peer.commonName()).isEqualTo("sensor-7");
     }
   }
 
   @Test
-  void without_a_required_certificate_or_with_a_foreign_one_nobody_gets_in() throws IOException {
-    authority.issue("localhost", "EC").write(certificate(), key());
+  void a_missing_or_untrusted_client_certificate_is_refused_if_one_is_required()
+      throws IOException {
+    ca.issue("localhost", "EC").write(certificate(), key());
     CertificateAuthority other = new CertificateAuthority("Tests");
     Issued foreign = other.issue("sensor-7", "EC");
 
@@ -155,7 +156,7 @@ class TlsListenerTest {
         try (Wire plain = trial.connect()) {
           assertThatThrownBy(
                   () -> {
-                    Wire client = plain.secured(authority.sslContext(presented));
+                    Wire client = plain.secured(ca.sslContext(presented));
                     client.send("a").read(1); // with TLS 1.3, the rejection shows only here
                   })
               .isInstanceOf(IOException.class);
@@ -169,19 +170,19 @@ class TlsListenerTest {
 
   @Test
   void an_optional_certificate_may_be_missing() throws IOException {
-    authority.issue("localhost", "EC").write(certificate(), key());
+    ca.issue("localhost", "EC").write(certificate(), key());
 
     try (Trial trial = serve(ClientCertificate.OPTIONAL);
         Wire plain = trial.connect();
-        Wire client = plain.secured(authority.sslContext(null))) {
+        Wire client = plain.secured(ca.sslContext(null))) {
       assertThat(client.send("a").readText(1)).isEqualTo("a");
-      assertThat(trial.begun().peer().commonName()).isNull();
+      assertThat(trial.awaitConnection().peer().commonName()).isNull();
     }
   }
 
   @Test
-  void bytes_that_are_no_tls_are_refused_and_counted() throws IOException {
-    authority.issue("localhost", "EC").write(certificate(), key());
+  void non_tls_input_is_refused_and_counted() throws IOException {
+    ca.issue("localhost", "EC").write(certificate(), key());
 
     try (Trial trial = serve(ClientCertificate.NONE);
         Wire client = trial.connect()) {
@@ -193,8 +194,8 @@ class TlsListenerTest {
   }
 
   @Test
-  void a_client_that_says_nothing_is_closed_after_the_connect_timeout() throws IOException {
-    authority.issue("localhost", "EC").write(certificate(), key());
+  void a_silent_client_is_closed_after_the_connect_timeout() throws IOException {
+    ca.issue("localhost", "EC").write(certificate(), key());
     Options options =
         Options.of(Transport.TLS)
             .withTls(tls(ClientCertificate.NONE))
@@ -209,13 +210,14 @@ class TlsListenerTest {
   }
 
   @Test
-  void of_many_who_come_at_once_each_is_answered_and_who_left_is_counted() throws IOException {
-    authority.issue("localhost", "EC").write(certificate(), key());
+  void in_a_burst_every_client_gets_a_response_and_abandoned_handshakes_are_counted()
+      throws IOException {
+    ca.issue("localhost", "EC").write(certificate(), key());
     byte[] hello = clientHello();
     List<Wire> clients = new ArrayList<>();
 
     try (Trial trial = serve(ClientCertificate.NONE)) {
-      trial.whileTheLoopRests(
+      trial.whileLoopIsBlocked(
           () -> {
             for (int i = 0; i < 2 * TlsQueue.COMPUTING_MAX; i++) {
               clients.add(trial.connect().send(hello));
@@ -236,7 +238,7 @@ class TlsListenerTest {
 
   @Test
   void silent_and_slow_clients_keep_nobody_waiting() throws IOException {
-    authority.issue("localhost", "EC").write(certificate(), key());
+    ca.issue("localhost", "EC").write(certificate(), key());
     byte[] hello = clientHello();
     List<Wire> slow = new ArrayList<>();
 
@@ -247,7 +249,7 @@ class TlsListenerTest {
         slow.add(trial.connect().send(Arrays.copyOf(hello, 3)));
       }
 
-      try (Wire client = trial.connect().secured(authority.sslContext(null))) {
+      try (Wire client = trial.connect().secured(ca.sslContext(null))) {
         assertThat(client.send("a").readText(1)).isEqualTo("a");
       }
       byte[] rest = Arrays.copyOfRange(hello, 3, hello.length);
@@ -260,7 +262,7 @@ class TlsListenerTest {
   }
 
   private byte[] clientHello() throws SSLException {
-    SSLEngine client = authority.sslContext(null).createSSLEngine();
+    SSLEngine client = ca.sslContext(null).createSSLEngine();
     client.setUseClientMode(true);
     ByteBuffer record = ByteBuffer.allocate(client.getSession().getPacketBufferSize());
     client.wrap(ByteBuffer.allocate(0), record);
@@ -268,8 +270,8 @@ class TlsListenerTest {
   }
 
   @Test
-  void a_client_that_leaves_amid_the_handshake_is_counted_as_such() throws IOException {
-    authority.issue("localhost", "EC").write(certificate(), key());
+  void a_client_that_leaves_during_the_handshake_is_counted_as_abandoned() throws IOException {
+    ca.issue("localhost", "EC").write(certificate(), key());
 
     try (Trial trial = serve(ClientCertificate.NONE)) {
       trial.connect().close();
@@ -280,24 +282,24 @@ class TlsListenerTest {
   }
 
   @Test
-  void a_new_certificate_is_shown_within_ten_seconds() throws IOException {
-    authority.issue("localhost", "EC").write(certificate(), key());
-    Issued next = authority.issue("localhost", "RSA");
+  void a_new_certificate_is_presented_within_ten_seconds() throws IOException {
+    ca.issue("localhost", "EC").write(certificate(), key());
+    Issued next = ca.issue("localhost", "RSA");
 
     try (Trial trial = serve(ClientCertificate.NONE);
         Wire before = trial.connect();
-        Wire old = before.secured(authority.sslContext(null))) {
+        Wire old = before.secured(ca.sslContext(null))) {
       next.write(certificate(), key());
 
-      await().atMost(10, SECONDS).until(() -> shows(trial, next));
+      await().atMost(10, SECONDS).until(() -> presents(trial, next));
       assertThat(old.send("a").readText(1)).isEqualTo("a");
     }
   }
 
   @Test
-  void a_link_that_is_switched_above_the_files_is_noticed() throws IOException {
-    Issued first = authority.issue("localhost", "EC");
-    Issued second = authority.issue("localhost", "EC");
+  void a_changed_symbolic_link_to_the_parent_directory_triggers_a_reload() throws IOException {
+    Issued first = ca.issue("localhost", "EC");
+    Issued second = ca.issue("localhost", "EC");
     Path firstDir = Files.createDirectory(directory.resolve("..one"));
     Path secondDir = Files.createDirectory(directory.resolve("..two"));
     first.write(firstDir.resolve("tls.crt"), firstDir.resolve("tls.key"));
@@ -317,19 +319,19 @@ class TlsListenerTest {
             List.of());
 
     try (Trial trial = new Trial(Options.of(Transport.TLS).withTls(settings))) {
-      assertThat(shows(trial, first)).isTrue();
+      assertThat(presents(trial, first)).isTrue();
       Path link = Files.createSymbolicLink(directory.resolve("..next"), secondDir.getFileName());
       Files.move(link, current, StandardCopyOption.ATOMIC_MOVE);
 
-      await().atMost(10, SECONDS).until(() -> shows(trial, second));
+      await().atMost(10, SECONDS).until(() -> presents(trial, second));
     }
   }
 
   @Test
   @Tag("modules")
   void a_broken_new_file_keeps_the_old_one_and_is_logged_once() throws IOException {
-    Issued good = authority.issue("localhost", "EC");
-    Issued better = authority.issue("localhost", "EC");
+    Issued good = ca.issue("localhost", "EC");
+    Issued better = ca.issue("localhost", "EC");
     good.write(certificate(), key());
     Logger logger = (Logger) LoggerFactory.getLogger(TlsIdentity.class);
     ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -339,13 +341,13 @@ class TlsListenerTest {
     try (Trial trial = serve(ClientCertificate.NONE)) {
       Files.writeString(certificate(), "what is this?");
       await().atMost(10, SECONDS).until(() -> warnings(log).size() == 1);
-      assertThat(shows(trial, good)).isTrue();
+      assertThat(presents(trial, good)).isTrue();
       assertThat(warnings(log).getFirst())
           .contains(certificate() + ": contains no certificate")
           .contains("the old ones stay in use");
 
       better.write(certificate(), key());
-      await().atMost(10, SECONDS).until(() -> shows(trial, better));
+      await().atMost(10, SECONDS).until(() -> presents(trial, better));
       assertThat(warnings(log)).hasSize(1);
     } finally {
       logger.detachAppender(log);
@@ -359,18 +361,18 @@ class TlsListenerTest {
         .toList();
   }
 
-  private boolean shows(Trial trial, Issued issued) throws IOException {
+  private boolean presents(Trial trial, Issued issued) throws IOException {
     try (Wire plain = trial.connect();
-        Wire client = plain.secured(authority.sslContext(null))) {
+        Wire client = plain.secured(ca.sslContext(null))) {
       return session(client).getPeerCertificates()[0].equals(issued.certificate());
     }
   }
 
   @Test
-  void what_is_wrong_with_the_files_is_said_when_binding() throws IOException {
-    Issued server = authority.issue("localhost", "EC");
-    Issued other = authority.issue("localhost", "EC");
-    Issued rsa = authority.issue("localhost", "RSA");
+  void problems_with_the_certificate_and_key_files_are_reported_when_binding() throws IOException {
+    Issued server = ca.issue("localhost", "EC");
+    Issued other = ca.issue("localhost", "EC");
+    Issued rsa = ca.issue("localhost", "RSA");
 
     assertThatThrownBy(() -> serve(ClientCertificate.NONE))
         .isInstanceOf(IOException.class)
@@ -400,7 +402,7 @@ class TlsListenerTest {
 
   @Test
   void a_client_that_has_begun_tls_has_more_time_than_a_silent_one() throws IOException {
-    authority.issue("localhost", "EC").write(certificate(), key());
+    ca.issue("localhost", "EC").write(certificate(), key());
     byte[] hello = clientHello();
     Options options =
         Options.of(Transport.TLS)

@@ -12,21 +12,21 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class TlsQueueTest {
-  private final ConnectionAcceptor entrance =
+  private final ConnectionAcceptor acceptor =
       new ConnectionAcceptor(
           Options.of(Transport.TCP).settings(),
           new ListenerCounters(),
           new ManualClock(),
           () -> false);
-  private final EmbeddedChannel socket = new EmbeddedChannel(entrance);
+  private final EmbeddedChannel socket = new EmbeddedChannel(acceptor);
   private final HeldMemory memory = new HeldMemory(100, () -> 0);
   private final List<Runnable> computing = new ArrayList<>();
   private final List<Integer> answered = new ArrayList<>();
   private final TlsQueue queue =
-      new TlsQueue(socket.eventLoop(), computing::add, memory, entrance::addWaiting);
+      new TlsQueue(socket.eventLoop(), computing::add, memory, acceptor::addWaiting);
 
   @Test
-  void a_few_are_served_at_once_and_nobody_is_accepted_while_many_wait() {
+  void concurrent_handshakes_are_limited_and_accepting_pauses_while_many_wait() {
     for (int i = 0; i < TlsQueue.COMPUTING_MAX + ConnectionAcceptor.WAITING_MAX; i++) {
       queue.add(client(i));
     }
@@ -42,7 +42,7 @@ class TlsQueueTest {
   }
 
   @Test
-  void no_work_goes_to_a_client_that_has_left() {
+  void no_handshake_is_computed_for_a_client_that_has_left() {
     Runnable client = client(0);
     queue.add(client);
 

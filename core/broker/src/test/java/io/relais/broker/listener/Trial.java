@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// A test listener on a free loopback port. Its connections echo their input, and record their peer
 /// and pipeline when they start.
 final class Trial implements AutoCloseable {
-  static final long STRANGERS_BYTES_MAX = 1 << 20;
+  static final long HANDSHAKE_BYTES_MAX = 1 << 20;
 
   /// An immutable builder for listener settings. Each `with` method returns a modified copy.
   record Options(
@@ -148,8 +148,8 @@ final class Trial implements AutoCloseable {
 
   private final EventLoopGroup loops;
   private final ListenerCounters counters = new ListenerCounters();
-  private final HeldMemory strangers = new HeldMemory(STRANGERS_BYTES_MAX, System::nanoTime);
-  private final BlockingQueue<Begun> begun = new LinkedBlockingQueue<>();
+  private final HeldMemory handshakeMemory = new HeldMemory(HANDSHAKE_BYTES_MAX, System::nanoTime);
+  private final BlockingQueue<Begun> startedConnections = new LinkedBlockingQueue<>();
   private final Listener listener;
 
   Trial(Options options) throws IOException {
@@ -173,7 +173,7 @@ final class Trial implements AutoCloseable {
               loops,
               loops,
               _ -> new Echo(),
-              _ -> strangers,
+              _ -> handshakeMemory,
               counters,
               new RefusalLog(false));
     } catch (IOException e) {
@@ -189,7 +189,7 @@ final class Trial implements AutoCloseable {
           ctx.pipeline().toMap().values().stream()
               .map(handler -> handler.getClass().getSimpleName())
               .toList();
-      begun.add(
+      startedConnections.add(
           new Begun(
               ctx.channel().attr(Peer.KEY).get(),
               ctx.channel().isActive(),
@@ -241,7 +241,7 @@ final class Trial implements AutoCloseable {
   }
 
   /// Blocks the loop while `work` runs, so that the loop receives all resulting events at once.
-  void whileTheLoopRests(Work work) throws IOException {
+  void whileLoopIsBlocked(Work work) throws IOException {
     CountDownLatch done = new CountDownLatch(1);
     loops.execute(
         () -> {
@@ -258,9 +258,9 @@ final class Trial implements AutoCloseable {
     }
   }
 
-  Begun begun() {
+  Begun awaitConnection() {
     try {
-      Begun next = begun.poll(10, TimeUnit.SECONDS);
+      Begun next = startedConnections.poll(10, TimeUnit.SECONDS);
       return next == null ? Assertions.fail("no connection began") : next;
     } catch (InterruptedException e) {
       throw new IllegalStateException("interrupted", e);
@@ -268,7 +268,7 @@ final class Trial implements AutoCloseable {
   }
 
   boolean noneBegan() {
-    return begun.isEmpty();
+    return startedConnections.isEmpty();
   }
 
   static byte[] bytes(String text) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class WebSocketFramesTest {
   @Test
-  void however_frames_are_cut_the_bytes_come_out() {
+  void payloads_are_decoded_however_the_input_is_split() {
     for (long seed = 0; seed < 300; seed++) {
       Random random = new Random(seed);
       ByteArrayOutputStream sent = new ByteArrayOutputStream();
@@ -101,7 +101,7 @@ class WebSocketFramesTest {
   }
 
   @Test
-  void packets_that_are_written_together_leave_together_and_in_frames_of_their_own() {
+  void packets_written_together_are_sent_in_one_buffer_with_one_frame_each() {
     EmbeddedChannel channel = new EmbeddedChannel(new WebSocketFrames(false));
     byte[] large = packet(300);
 
@@ -132,7 +132,7 @@ class WebSocketFramesTest {
   }
 
   @Test
-  void a_close_from_our_side_is_announced_with_1000() {
+  void a_close_by_the_server_sends_status_1000() {
     EmbeddedChannel channel = new EmbeddedChannel(new WebSocketFrames(false));
 
     channel.close().syncUninterruptibly();

@@ -74,7 +74,7 @@ class WebSocketListenerTest {
     return client;
   }
 
-  private static String answer(Trial trial, String request) throws IOException {
+  private static String responseTo(Trial trial, String request) throws IOException {
     try (Wire client = trial.connect()) {
       return client.send(request).readToEnd();
     }
@@ -85,11 +85,11 @@ class WebSocketListenerTest {
   private static final class Collector implements WebSocket.Listener {
     private final ByteArrayOutputStream packet = new ByteArrayOutputStream();
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    private final int wanted;
+    private final int expectedBytes;
     final CompletableFuture<byte[]> all = new CompletableFuture<>();
 
     Collector(int expectedBytes) {
-      this.wanted = expectedBytes;
+      this.expectedBytes = expectedBytes;
     }
 
     @Override
@@ -106,7 +106,7 @@ class WebSocketListenerTest {
         bytes.write(whole, header, whole.length - header);
         packet.reset();
       }
-      if (bytes.size() >= wanted) {
+      if (bytes.size() >= expectedBytes) {
         all.complete(bytes.toByteArray());
       }
       socket.request(1);
@@ -120,7 +120,7 @@ class WebSocketListenerTest {
   }
 
   @Test
-  void a_foreign_client_exchanges_messages_of_all_sizes_in_fragments() throws Exception {
+  void the_jdk_client_exchanges_fragmented_messages_of_all_sizes() throws Exception {
     byte[] message = new byte[300_000];
     new Random(7).nextBytes(message);
     Collector collector = new Collector(2 * message.length + 5);
@@ -146,14 +146,14 @@ class WebSocketListenerTest {
       expected.writeBytes(message);
       expected.writeBytes(Trial.bytes("hello"));
       assertThat(collector.all.get(20, TimeUnit.SECONDS)).isEqualTo(expected.toByteArray());
-      assertThat(trial.begun().pipeline()).contains("WebSocketFrames", "Echo");
+      assertThat(trial.awaitConnection().pipeline()).contains("WebSocketFrames", "Echo");
       socket.abort();
     }
   }
 
   @Test
-  void peers_who_never_end_their_handshake_share_a_bound() throws IOException {
-    int maxHandshakes = (int) (Trial.STRANGERS_BYTES_MAX / Transport.WEBSOCKET.strangerBytes());
+  void unfinished_handshakes_share_a_memory_limit() throws IOException {
+    int maxHandshakes = (int) (Trial.HANDSHAKE_BYTES_MAX / Transport.WEBSOCKET.strangerBytes());
     List<Wire> silent = new ArrayList<>();
     try (Trial trial = new Trial(WEB)) {
       for (int i = 0; i < maxHandshakes + 5; i++) {
@@ -169,7 +169,7 @@ class WebSocketListenerTest {
   }
 
   @Test
-  void it_works_through_tls() throws Exception {
+  void websocket_works_over_tls() throws Exception {
     CertificateAuthority ca = new CertificateAuthority("Tests");
     Path certificate = directory.resolve("server.pem");
     Path key = directory.resolve("server.key");
@@ -194,13 +194,13 @@ class WebSocketListenerTest {
       socket.sendBinary(ByteBuffer.wrap(new byte[100_000]), true).get(10, TimeUnit.SECONDS);
 
       assertThat(collector.all.get(20, TimeUnit.SECONDS)).hasSize(100_000);
-      assertThat(trial.begun().peer().secure()).isTrue();
+      assertThat(trial.awaitConnection().peer().secure()).isTrue();
       socket.abort();
     }
   }
 
   @Test
-  void the_acceptance_is_that_of_the_standard() throws IOException {
+  void the_upgrade_response_matches_the_example_in_the_standard() throws IOException {
     try (Trial trial = new Trial(WEB);
         Wire client = trial.connect()) {
       String head = client.send(upgrade("/mqtt?x=y", "mqttv3.1")).readHttpHead();
@@ -213,10 +213,11 @@ class WebSocketListenerTest {
   }
 
   @Test
-  void a_client_that_offers_none_of_our_subprotocols_is_refused_in_a_sentence() throws IOException {
+  void a_client_without_a_supported_subprotocol_is_refused_with_an_explanation()
+      throws IOException {
     try (Trial trial = new Trial(WEB)) {
       for (String offered : List.of("", "chat, MQTT")) {
-        assertThat(answer(trial, upgrade("/mqtt", offered)))
+        assertThat(responseTo(trial, upgrade("/mqtt", offered)))
             .startsWith("HTTP/1.1 400 ")
             .contains("Sec-WebSocket-Protocol must offer mqtt");
       }
@@ -227,21 +228,22 @@ class WebSocketListenerTest {
   }
 
   @Test
-  void http_that_is_no_upgrade_is_answered_in_a_sentence() throws IOException {
+  void an_invalid_upgrade_request_gets_an_http_error_with_an_explanation() throws IOException {
     try (Trial trial = new Trial(WEB)) {
-      assertThat(answer(trial, upgrade("/other", "mqtt"))).startsWith("HTTP/1.1 404 ");
-      assertThat(answer(trial, "GET /mqtt HTTP/1.1\r\nHost: x\r\n\r\n"))
+      assertThat(responseTo(trial, upgrade("/other", "mqtt"))).startsWith("HTTP/1.1 404 ");
+      assertThat(responseTo(trial, "GET /mqtt HTTP/1.1\r\nHost: x\r\n\r\n"))
           .startsWith("HTTP/1.1 426 ")
           .containsIgnoringCase("upgrade: websocket\r\n")
           .contains("MQTT over WebSocket");
-      assertThat(answer(trial, upgrade("/mqtt", "mqtt").replace("Version: 13", "Version: 8")))
+      assertThat(responseTo(trial, upgrade("/mqtt", "mqtt").replace("Version: 13", "Version: 8")))
           .startsWith("HTTP/1.1 426 ")
           .containsIgnoringCase("sec-websocket-version: 13\r\n");
-      assertThat(answer(trial, upgrade("/mqtt", "mqtt").replace("dGhlIHNhb", "")))
+      assertThat(responseTo(trial, upgrade("/mqtt", "mqtt").replace("dGhlIHNhb", "")))
           .startsWith("HTTP/1.1 400 ");
-      assertThat(answer(trial, upgrade("/mqtt", "mqtt", "X-Long: " + "x".repeat(20_000))))
+      assertThat(responseTo(trial, upgrade("/mqtt", "mqtt", "X-Long: " + "x".repeat(20_000))))
           .startsWith("HTTP/1.1 431 ");
-      assertThat(answer(trial, "POST /mqtt HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\nhello"))
+      assertThat(
+              responseTo(trial, "POST /mqtt HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\nhello"))
           .startsWith("HTTP/1.1 426 ");
 
       assertThat(trial.counters().get(Refusal.HTTP)).isEqualTo(6);
@@ -269,7 +271,8 @@ class WebSocketListenerTest {
     "https://app.example.com.evil.example, 403",
     "'null', 403"
   })
-  void pages_are_told_apart_by_their_origin(String origin, int status) throws IOException {
+  void browser_pages_are_allowed_or_refused_by_their_origin(String origin, int status)
+      throws IOException {
     try (Trial trial = new Trial(WEB.withOrigins("https://app.example.com"));
         Wire client = trial.connect()) {
       String head = client.send(upgrade("/mqtt", "mqtt", "Origin: " + origin)).readHttpHead();
@@ -280,8 +283,7 @@ class WebSocketListenerTest {
   }
 
   @Test
-  void a_page_whose_name_points_at_this_machine_is_refused_also_where_proxies_are_trusted()
-      throws IOException {
+  void dns_rebinding_is_refused_even_if_proxies_are_trusted() throws IOException {
     try (Trial trial = new Trial(WEB.withProxies(false, "127.0.0.1"));
         Wire client = trial.connect()) {
       String request =
@@ -293,7 +295,7 @@ class WebSocketListenerTest {
   }
 
   @Test
-  void a_text_frame_is_answered_with_1003_and_the_end() throws IOException {
+  void a_text_frame_closes_the_connection_with_1003() throws IOException {
     try (Trial trial = new Trial(WEB);
         Wire client = upgraded(trial)) {
       client.send(frame(0x81, Trial.bytes("hello")));
@@ -304,7 +306,7 @@ class WebSocketListenerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0x80, 0x83, 0x8B, 0xC2, 0x09, 0x08})
-  void a_frame_against_the_rules_is_answered_with_1002_and_the_end(int first) throws IOException {
+  void an_invalid_frame_closes_the_connection_with_1002(int first) throws IOException {
     try (Trial trial = new Trial(WEB);
         Wire client = upgraded(trial)) {
       client.send(frame(first, Trial.bytes("x")));
@@ -314,7 +316,7 @@ class WebSocketListenerTest {
   }
 
   @Test
-  void a_frame_without_a_mask_is_against_the_rules() throws IOException {
+  void an_unmasked_frame_is_a_protocol_error() throws IOException {
     try (Trial trial = new Trial(WEB);
         Wire client = upgraded(trial)) {
       client.send((byte) 0x82, (byte) 1, (byte) 'x');
@@ -324,7 +326,7 @@ class WebSocketListenerTest {
   }
 
   @Test
-  void a_new_message_amid_another_is_against_the_rules() throws IOException {
+  void a_new_message_inside_a_fragmented_message_is_a_protocol_error() throws IOException {
     try (Trial trial = new Trial(WEB);
         Wire client = upgraded(trial)) {
       client.send(frame(0x02, Trial.bytes("a")));
@@ -347,7 +349,7 @@ class WebSocketListenerTest {
   }
 
   @Test
-  void a_close_is_answered_with_its_code_and_the_end() throws IOException {
+  void a_close_frame_is_echoed_with_its_code_if_valid_and_ends_the_connection() throws IOException {
     try (Trial trial = new Trial(WEB)) {
       for (int[] codes : new int[][] {{1001, 1001}, {4000, 4000}, {1005, 1002}, {7, 1002}}) {
         try (Wire client = upgraded(trial)) {
@@ -361,7 +363,8 @@ class WebSocketListenerTest {
   }
 
   @Test
-  void a_client_that_answers_no_close_is_closed_all_the_same() throws IOException {
+  void the_server_closes_the_socket_after_a_close_frame_even_if_the_client_does_not()
+      throws IOException {
     try (Trial trial = new Trial(WEB);
         Wire client = upgraded(trial)) {
       client.send(frame(0x88));
@@ -378,7 +381,7 @@ class WebSocketListenerTest {
   }
 
   @Test
-  void forwarded_for_is_believed_of_trusted_proxies_only() throws IOException {
+  void forwarded_for_is_used_only_from_trusted_proxies() throws IOException {
     String spoofed = "X-Forwarded-For: 192.0.2.66, 203.0.113.7, 10.1.2.3";
     try (Trial open = new Trial(WEB);
         Trial behind = new Trial(WEB.withProxies(false, "127.0.0.1", "10.0.0.0/8"));
@@ -387,8 +390,8 @@ class WebSocketListenerTest {
       direct.send(upgrade("/mqtt", "mqtt", spoofed)).readHttpHead();
       proxied.send(upgrade("/mqtt", "mqtt", spoofed, "X-Forwarded-Proto: https")).readHttpHead();
 
-      Peer untrusted = open.begun().peer();
-      Peer trusted = behind.begun().peer();
+      Peer untrusted = open.awaitConnection().peer();
+      Peer trusted = behind.awaitConnection().peer();
       assertThat(untrusted.address()).isEqualTo(direct.socket().getLocalSocketAddress());
       assertThat(trusted.address())
           .isEqualTo(new InetSocketAddress(InetAddress.ofLiteral("203.0.113.7"), 0));

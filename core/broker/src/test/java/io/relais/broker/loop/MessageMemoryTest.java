@@ -28,7 +28,7 @@ class MessageMemoryTest {
 
     Session(MessageMemory memory) {
       this.memory = memory;
-      memory.list(this);
+      memory.register(this);
     }
 
     boolean add(Message message) {
@@ -54,7 +54,7 @@ class MessageMemoryTest {
     }
 
     @Override
-    public void onUnlisted() {
+    public void onUnregistered() {
       assertThat(waiting).isEmpty();
     }
   }
@@ -126,7 +126,7 @@ class MessageMemoryTest {
   }
 
   @Test
-  void the_session_that_holds_most_loses_even_on_another_loop() {
+  void messages_are_evicted_from_the_largest_backlog_even_on_another_loop() {
     var stalled = new Session(newLoop());
     var busy = new Session(newLoop());
     for (int i = 0; i < 75; i++) {

@@ -33,50 +33,50 @@ class TimerWheelTest {
   }
 
   @Test
-  void a_deadline_is_met_at_the_first_step_after_it() {
+  void a_timer_fires_at_the_first_tick_after_its_deadline() {
     wheel.add(new Deadline(START + 3_000), now);
 
-    pass(10_000);
+    advanceTime(10_000);
 
     assertThat(called).hasSize(1);
     assertThat(called.getFirst() - START).isBetween(3_000L, 3_000L + 2 * Loop.TICK_MILLIS);
   }
 
   @Test
-  void a_deadline_beyond_one_round_is_met_in_its_round() {
+  void a_deadline_beyond_one_rotation_of_the_wheel_fires_on_time() {
     wheel.add(new Deadline(START + 400_000), now);
 
-    pass(500_000);
+    advanceTime(500_000);
 
     assertThat(called).hasSize(1);
     assertThat(called.getFirst() - START).isBetween(400_000L, 400_000L + 2 * Loop.TICK_MILLIS);
   }
 
   @Test
-  void a_deadline_that_moved_away_is_met_later() {
+  void a_postponed_deadline_fires_at_its_new_time() {
     var moving = new Deadline(START + 2_000);
     wheel.add(moving, now);
-    pass(1_000);
+    advanceTime(1_000);
     moving.at = START + 9_000;
 
-    pass(20_000);
+    advanceTime(20_000);
 
     assertThat(called).hasSize(1);
     assertThat(called.getFirst() - START).isBetween(9_000L, 9_000L + 2 * Loop.TICK_MILLIS);
   }
 
   @Test
-  void what_has_no_deadline_any_more_is_forgotten() {
+  void a_cancelled_deadline_never_fires() {
     var gone = new Deadline(START + 2_000);
     wheel.add(gone, now);
     gone.at = Long.MAX_VALUE;
 
-    pass(300_000);
+    advanceTime(300_000);
 
     assertThat(called).isEmpty();
   }
 
-  private void pass(long millis) {
+  private void advanceTime(long millis) {
     long end = now + millis;
     while (now < end) {
       now += Loop.TICK_MILLIS;

@@ -109,7 +109,7 @@ class DispatcherTest {
 
   @ParameterizedTest
   @ValueSource(strings = {GROUP, NAMED})
-  void entries_that_lose_their_memory_return_to_the_queue_and_stay_in_order(String filter)
+  void entries_evicted_from_memory_return_to_the_queue_and_stay_in_order(String filter)
       throws MalformedPacket {
     node.close();
     node = new OneLoop(null, 4 << 20, new OneLoop.Options(100, true, 100, 0), false);
@@ -141,7 +141,7 @@ class DispatcherTest {
     member.subscribe(filter, 1);
     enqueue(1, "a", "b", "c");
     begin(filter);
-    node.pass(1_000);
+    node.advanceTime(1_000);
     node.runTasks();
     assertThat(node.lane.hasReads()).isFalse();
 
@@ -168,7 +168,7 @@ class DispatcherTest {
     assertThat(member.payloads()).isEmpty();
 
     endDownload.run();
-    node.pass(1_000);
+    node.advanceTime(1_000);
     node.runTasks();
     settle();
 
@@ -206,7 +206,7 @@ class DispatcherTest {
   }
 
   @Test
-  void an_entry_of_qos_2_is_removed_before_it_is_sent() throws MalformedPacket {
+  void a_qos_2_entry_is_removed_before_it_is_sent() throws MalformedPacket {
     var member = node.connect("member");
     member.subscribe(GROUP, 2);
     enqueue(2, "a", "gone");
@@ -220,7 +220,7 @@ class DispatcherTest {
   }
 
   @Test
-  void another_member_gets_what_one_leaves_unacknowledged() throws MalformedPacket {
+  void unacknowledged_entries_of_a_leaving_member_go_to_another_member() throws MalformedPacket {
     var leaving = node.connect("leaving");
     Subscription subscription = leaving.subscribe(GROUP, 1);
     enqueue(1, "a", "b");
@@ -306,7 +306,7 @@ class DispatcherTest {
     settle();
     assertThat(staying.payloads()).isEmpty();
 
-    node.pass(3_000);
+    node.advanceTime(3_000);
     node.runTasks();
     settle();
 

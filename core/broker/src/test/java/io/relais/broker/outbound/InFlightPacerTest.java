@@ -20,21 +20,21 @@ class InFlightPacerTest {
     TEN_PER_SECOND
   }
 
-  private final InFlightPacer pace = new InFlightPacer();
-  private final PriorityQueue<Flight> flying =
+  private final InFlightPacer pacer = new InFlightPacer();
+  private final PriorityQueue<Flight> inFlight =
       new PriorityQueue<>(
           Comparator.comparingLong(Flight::answerMillis)
               .thenComparingInt(flight -> flight.sent.number));
   private long now;
   private long freeMillis;
-  private long answers;
+  private long acks;
   private int payloadBytes = 10;
 
   private Window.Sent send() {
     var sent = new Window.Sent();
     sent.millis = now;
     sent.payloadBytes = payloadBytes;
-    pace.onSent(sent);
+    pacer.onSent(sent);
     return sent;
   }
 
@@ -47,17 +47,17 @@ class InFlightPacerTest {
   private int run(long millis, LongUnaryOperator ackTime, Supply supply) {
     int maxInFlight = 0;
     for (long end = now + millis; now < end; now++) {
-      while (!flying.isEmpty() && flying.element().answerMillis <= now) {
-        Flight answered = flying.remove();
-        pace.onAnswer(answered.sent, now);
-        answers++;
+      while (!inFlight.isEmpty() && inFlight.element().answerMillis <= now) {
+        Flight answered = inFlight.remove();
+        pacer.onAck(answered.sent, now);
+        acks++;
       }
-      pace.onWaited(now);
+      pacer.onWaited(now);
       int available = supply == Supply.ENDLESS ? 1_024 : now % 100 == 0 ? 1 : 0;
-      for (; available > 0 && pace.room() > 0 && flying.size() < 1_024; available--) {
-        flying.add(new Flight(send(), ackTime.applyAsLong(now)));
+      for (; available > 0 && pacer.room() > 0 && inFlight.size() < 1_024; available--) {
+        inFlight.add(new Flight(send(), ackTime.applyAsLong(now)));
       }
-      maxInFlight = Math.max(maxInFlight, flying.size());
+      maxInFlight = Math.max(maxInFlight, inFlight.size());
     }
     return maxInFlight;
   }
@@ -78,7 +78,7 @@ class InFlightPacerTest {
 
   @ParameterizedTest
   @CsvSource({"10, 50", "30, 20", "900, 20", "1500, 40", "2500, 80"})
-  void a_slow_reader_has_little_in_front_of_its_answers(long millisEach, int expectedInFlight) {
+  void a_slow_reader_has_few_messages_in_flight(long millisEach, int expectedInFlight) {
     assertThat(run(120_000, oneAfterAnother(millisEach))).isEqualTo(expectedInFlight);
   }
 
@@ -89,27 +89,27 @@ class InFlightPacerTest {
   }
 
   @Test
-  void so_has_a_client_that_acknowledges_every_ten_seconds() {
+  void a_client_that_acknowledges_every_ten_seconds_gets_its_whole_window() {
     assertThat(run(6_001, sent -> (sent / 10_000 + 1) * 10_000)).isEqualTo(1_024);
   }
 
   @Test
-  void a_reader_that_becomes_slow_gets_less() {
+  void the_limit_shrinks_when_a_reader_becomes_slow() {
     run(100, sent -> sent + 1);
 
     run(60_000, oneAfterAnother(30));
 
-    assertThat(flying).hasSize(InFlightPacer.LEAST);
+    assertThat(inFlight).hasSize(InFlightPacer.LIMIT_MIN);
   }
 
   @ParameterizedTest
   @ValueSource(longs = {400, 600, 2_000, 10_000})
   void a_consumer_that_begins_to_acknowledge_late_gets_its_whole_window(long workMillis) {
-    pace.onAnswer(send(), 0);
+    pacer.onAck(send(), 0);
 
     run(10 * workMillis, sent -> sent + workMillis);
 
-    assertThat(flying.size()).isEqualTo(1_024);
+    assertThat(inFlight.size()).isEqualTo(1_024);
   }
 
   @Test
@@ -121,7 +121,7 @@ class InFlightPacerTest {
 
     run(20_000, sent -> sent + 2_000);
 
-    assertThat(flying.size()).isEqualTo(1_024);
+    assertThat(inFlight.size()).isEqualTo(1_024);
   }
 
   @ParameterizedTest
@@ -132,7 +132,7 @@ class InFlightPacerTest {
     LongUnaryOperator work = sent -> sent + random.nextLong(shortestMillis, longestMillis);
     long roundTripMillis = keepsOrder ? longestMillis : (shortestMillis + longestMillis) / 2;
 
-    assertThat(answersPerRoundTrip(roundTripMillis, keepsOrder ? inOrder(work) : work))
+    assertThat(acksPerRoundTrip(roundTripMillis, keepsOrder ? inOrder(work) : work))
         .isGreaterThan(900);
   }
 
@@ -143,17 +143,17 @@ class InFlightPacerTest {
     LongUnaryOperator work =
         sent -> sent + (random.nextInt(oneIn) == 0 ? 1 : random.nextInt(1_700, 2_300));
 
-    assertThat(answersPerRoundTrip(2_000, work)).isGreaterThan(900);
+    assertThat(acksPerRoundTrip(2_000, work)).isGreaterThan(900);
   }
 
   /// Returns the average number of acknowledgements per round trip, measured after one immediate
   /// acknowledgement and half a minute of warm-up.
-  private long answersPerRoundTrip(long roundTripMillis, LongUnaryOperator ackTime) {
-    pace.onAnswer(send(), 0);
+  private long acksPerRoundTrip(long roundTripMillis, LongUnaryOperator ackTime) {
+    pacer.onAck(send(), 0);
     run(30_000, ackTime);
-    answers = 0;
+    acks = 0;
     run(100 * roundTripMillis, ackTime);
-    return answers / 100;
+    return acks / 100;
   }
 
   @ParameterizedTest
@@ -163,27 +163,28 @@ class InFlightPacerTest {
       freeMillis += 900;
       run(300 * millisEach, oneAfterAnother(millisEach));
 
-      assertThat(run(1_000, oneAfterAnother(millisEach))).isLessThanOrEqualTo(InFlightPacer.LEAST);
+      assertThat(run(1_000, oneAfterAnother(millisEach)))
+          .isLessThanOrEqualTo(InFlightPacer.LIMIT_MIN);
     }
   }
 
   @Test
-  void messages_that_the_client_has_passed_over_do_not_count() {
+  void messages_whose_acknowledgement_was_skipped_do_not_count_as_in_flight() {
     for (int i = 0; i < 100; i++) {
       send();
-      pace.onAnswer(send(), 0);
+      pacer.onAck(send(), 0);
     }
 
-    assertThat(pace.room()).isEqualTo(200);
+    assertThat(pacer.room()).isEqualTo(200);
   }
 
   @Test
-  void many_small_messages_earn_no_room_for_large_ones() {
+  void many_small_messages_do_not_raise_the_limit_for_large_ones() {
     for (int i = 0; i < 300; i++) {
-      pace.onAnswer(send(), 0);
+      pacer.onAck(send(), 0);
     }
     payloadBytes = 2_000;
 
-    assertThat(run(10_000, oneAfterAnother(330))).isEqualTo(InFlightPacer.LEAST);
+    assertThat(run(10_000, oneAfterAnother(330))).isEqualTo(InFlightPacer.LIMIT_MIN);
   }
 }

@@ -51,7 +51,7 @@ class OutboundTest {
   }
 
   @Test
-  void a_message_leaves_with_the_lower_qos() throws MalformedPacket {
+  void a_message_is_sent_with_the_lower_qos() throws MalformedPacket {
     var client = connect(Properties.NONE);
     Subscription subscription = client.subscribe("t", 1);
 
@@ -122,7 +122,7 @@ class OutboundTest {
     offer(subscription, "a", 1);
     offer(subscription, OneLoop.message("b", 1, node.nowMillis + 1_000));
 
-    node.pass(2_000);
+    node.advanceTime(2_000);
     client.outbound.acks().onPuback(1);
 
     assertThat(client.payloads()).containsExactly("a");
@@ -158,7 +158,7 @@ class OutboundTest {
   }
 
   @Test
-  void puback_for_qos_2_breaks_the_protocol() throws MalformedPacket {
+  void puback_for_qos_2_is_a_protocol_error() throws MalformedPacket {
     var client = connect(Properties.NONE);
     offer(client.subscribe("t", 2), "a", 2);
 
@@ -182,7 +182,7 @@ class OutboundTest {
   }
 
   @Test
-  void a_persistent_session_reads_its_queue_and_tells_the_store_what_was_acknowledged()
+  void a_persistent_session_reads_its_queue_and_reports_acknowledgements_to_the_store()
       throws MalformedPacket {
     var client = node.connect("subscriber", ProtocolVersion.MQTT_5, true, Properties.NONE);
     client.outbound.open(
@@ -207,7 +207,7 @@ class OutboundTest {
   }
 
   @Test
-  void what_a_member_has_not_acknowledged_is_left_for_its_group() throws MalformedPacket {
+  void unacknowledged_messages_of_a_member_are_returned_to_its_group() throws MalformedPacket {
     var client = connect(OneLoop.receiveMaximum(1));
     Subscription member = client.subscribe("$share/g/t", 1);
     List<Message> messages =
@@ -221,7 +221,7 @@ class OutboundTest {
   }
 
   @Test
-  void a_silent_client_gets_more_each_second_and_loses_nothing_to_the_pace()
+  void a_silent_client_gets_more_messages_each_second_and_pacing_drops_none()
       throws MalformedPacket {
     var client = connect(Properties.NONE);
     Subscription subscription = client.subscribe("t", 1);
@@ -229,7 +229,7 @@ class OutboundTest {
 
     for (int expected : new int[] {20, 20, 30}) {
       assertThat(client.received()).hasSize(expected);
-      node.pass(InFlightPacer.SILENCE_MILLIS);
+      node.advanceTime(InFlightPacer.SILENCE_MILLIS);
       node.runTasks();
     }
   }
@@ -237,20 +237,20 @@ class OutboundTest {
   /// Paho responds to PUBLISH immediately, but passes the message to the application only at
   /// PUBREL.
   @Test
-  void at_qos_2_the_pace_follows_pubcomp() throws MalformedPacket {
+  void at_qos_2_pacing_is_based_on_pubcomp() throws MalformedPacket {
     var client = connect(Properties.NONE);
     Subscription subscription = client.subscribe("t", 2);
     IntStream.range(0, 70).forEach(_ -> offer(subscription, "a", 2));
-    for (int packetId = 1; packetId <= InFlightPacer.LEAST; packetId++) {
+    for (int packetId = 1; packetId <= InFlightPacer.LIMIT_MIN; packetId++) {
       client.outbound.acks().onPubrec(packetId, 0);
     }
 
-    for (int packetId = 1; packetId <= InFlightPacer.LEAST; packetId++) {
-      node.pass(40);
+    for (int packetId = 1; packetId <= InFlightPacer.LIMIT_MIN; packetId++) {
+      node.advanceTime(40);
       client.outbound.acks().onPubcomp(packetId);
     }
 
-    assertThat(client.outbound.flow().inFlightMessages()).isBetween(1, InFlightPacer.LEAST);
+    assertThat(client.outbound.flow().inFlightMessages()).isBetween(1, InFlightPacer.LIMIT_MIN);
   }
 
   @ParameterizedTest
@@ -287,8 +287,8 @@ class OutboundTest {
 
   @ParameterizedTest
   @CsvSource({"1000000, 70", "1000, 20"})
-  void a_receive_maximum_holds_at_once_while_windows_have_memory(long memoryBytes, int expected)
-      throws MalformedPacket {
+  void a_receive_maximum_applies_without_pacing_while_there_is_memory_for_windows(
+      long memoryBytes, int expected) throws MalformedPacket {
     try (var other = new OneLoop(null, memoryBytes)) {
       var client = other.connect("c", ProtocolVersion.MQTT_5, false, OneLoop.receiveMaximum(100));
       Subscription subscription = client.subscribe("t", 1);
@@ -372,12 +372,13 @@ class OutboundTest {
   }
 
   @Test
-  void a_client_is_stalled_when_all_its_places_have_waited_for_30_seconds() throws MalformedPacket {
+  void a_client_is_stalled_when_all_its_in_flight_slots_have_waited_for_30_seconds()
+      throws MalformedPacket {
     var client = connect(OneLoop.receiveMaximum(1));
     offer(client.subscribe("t", 1), "a", 1);
     assertThat(client.outbound.flow().isStalled()).isFalse();
 
-    node.pass(30_000);
+    node.advanceTime(30_000);
 
     assertThat(client.outbound.flow().isStalled()).isTrue();
   }

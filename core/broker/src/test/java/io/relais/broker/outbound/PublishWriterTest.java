@@ -43,7 +43,7 @@ class PublishWriterTest {
 
   @ParameterizedTest
   @CsvSource({"36, true, SENT", "37, false, DROPPED"})
-  void it_knows_to_the_byte_what_it_can_send(
+  void the_packet_size_check_is_exact_to_the_byte(
       int payloadBytes, boolean fits, DeliveryOutcome outcome) {
     var client = withOneAliasAnd50Bytes();
     PublishWriter writer = client.outbound.writer();

@@ -66,7 +66,7 @@ class RetainedSenderTest {
   }
 
   @Test
-  void filters_stay_in_order_when_a_page_ends_within_one() throws MalformedPacket {
+  void filters_stay_in_order_when_a_page_ends_in_the_middle_of_a_filter() throws MalformedPacket {
     List<String> topics = new ArrayList<>(retain("b", 700, 0));
     topics.addAll(retain("a", 700, 0));
     topics.addAll(retain("c", 1, 0));
@@ -111,7 +111,7 @@ class RetainedSenderTest {
   }
 
   @Test
-  void nothing_is_queued_for_filters_that_the_client_has_left_during_the_read()
+  void nothing_is_queued_for_filters_that_were_unsubscribed_during_the_read()
       throws MalformedPacket {
     var client = connect(true, Properties.NONE);
     var isSubscribed = new AtomicBoolean(true);

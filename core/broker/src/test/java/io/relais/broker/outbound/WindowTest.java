@@ -33,7 +33,7 @@ class WindowTest {
   }
 
   @Test
-  void a_packet_id_is_never_0_and_comes_again_after_65535_sequences() {
+  void a_packet_id_is_never_0_and_repeats_after_65535_sequences() {
     assertThat(Window.usualId(0)).isEqualTo(1);
     assertThat(Window.usualId(65_534)).isEqualTo(65_535);
     assertThat(Window.usualId(65_535)).isEqualTo(1);
@@ -48,7 +48,7 @@ class WindowTest {
   }
 
   @Test
-  void an_id_is_free_only_when_the_store_knows_of_its_end() {
+  void a_packet_id_is_free_only_after_the_store_has_recorded_the_acknowledgement() {
     Window.Sent sent = send(0);
     window.finish(sent);
     assertThat(window.unacknowledged()).isEmpty();
@@ -60,7 +60,7 @@ class WindowTest {
   }
 
   @Test
-  void its_end_gives_the_memory_back_once() {
+  void ending_a_window_releases_its_memory_only_once() {
     Window.Sent sent = send(0);
 
     window.end();
@@ -72,7 +72,7 @@ class WindowTest {
   }
 
   @Test
-  void a_busy_window_uses_its_objects_again_within_the_budget_and_a_quiet_one_keeps_none() {
+  void a_busy_window_reuses_objects_within_the_budget_and_a_quiet_window_pools_none() {
     int spareBytes = 64 + 66; // a spare object keeps its topic
     var budgetForForty = new LoopBudgets(new NodeBudgets(128L * 40 * spareBytes), Runnable::run);
     var quiet = new Window(budgetForForty);

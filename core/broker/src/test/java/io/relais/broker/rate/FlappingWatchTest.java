@@ -17,7 +17,7 @@ class FlappingWatchTest {
   private final FlappingWatch watch = new FlappingWatch(THREE_IN_A_SECOND, 100);
 
   @Test
-  void who_connects_more_often_than_allowed_within_the_window_is_found() {
+  void a_client_that_connects_too_often_within_the_window_is_detected() {
     assertThat(watch.onConnected("a", 0)).isFalse();
     assertThat(watch.onConnected("a", 400)).isFalse();
     assertThat(watch.onConnected("a", 800)).isFalse();
@@ -25,14 +25,14 @@ class FlappingWatchTest {
   }
 
   @Test
-  void what_lies_a_window_back_does_not_count() {
+  void connections_older_than_the_window_do_not_count() {
     for (long now = 0; now < 10_000; now += 334) {
       assertThat(watch.onConnected("a", now)).isFalse();
     }
   }
 
   @Test
-  void who_was_found_begins_anew() {
+  void the_count_is_reset_after_a_detection() {
     for (int i = 0; i < 3; i++) {
       watch.onConnected("a", i);
     }
@@ -67,7 +67,7 @@ class FlappingWatchTest {
   }
 
   @Test
-  void it_finds_what_a_full_record_of_all_times_finds() {
+  void detection_agrees_with_a_full_record_of_connection_times() {
     long first = System.nanoTime();
     for (long seed = first; seed < first + 300; seed++) {
       var random = new Random(seed);

@@ -16,16 +16,16 @@ class RateTest {
   private static final long NOW = 1_000_000;
 
   @Test
-  void a_second_after_a_quiet_one_has_twice_the_rate_and_each_later_one_the_rate() {
-    var rate = new Rate(10, 0, null);
+  void the_first_second_after_an_idle_period_allows_twice_the_rate() {
+    var rate = new AtomicTokenBucket(10, 0, null);
 
     int first = 0;
     for (long now = NOW; now < NOW + 1_000; now++) {
-      first += rate.take(now) ? 1 : 0;
+      first += rate.tryConsume(now) ? 1 : 0;
     }
     int second = 0;
     for (long now = NOW + 1_000; now < NOW + 2_000; now++) {
-      second += rate.take(now) ? 1 : 0;
+      second += rate.tryConsume(now) ? 1 : 0;
     }
 
     assertThat(first).isBetween(19, 20);
@@ -33,34 +33,34 @@ class RateTest {
   }
 
   @Test
-  void what_is_refused_costs_nothing() {
-    var rate = new Rate(1, 0, null);
-    assertThat(rate.take(NOW)).isTrue();
+  void a_refused_request_consumes_no_tokens() {
+    var rate = new AtomicTokenBucket(1, 0, null);
+    assertThat(rate.tryConsume(NOW)).isTrue();
 
     for (int i = 0; i < 1_000; i++) {
-      assertThat(rate.take(NOW + 500)).isFalse();
+      assertThat(rate.tryConsume(NOW + 500)).isFalse();
     }
 
-    assertThat(rate.take(NOW + 1_000)).isTrue();
+    assertThat(rate.tryConsume(NOW + 1_000)).isTrue();
   }
 
   @Test
-  void what_is_charged_beyond_the_rate_is_owed_in_time() {
-    var rate = new Rate(1_000, 0, null);
+  void a_charge_above_the_rate_results_in_a_wait() {
+    var rate = new AtomicTokenBucket(1_000, 0, null);
 
     assertThat(rate.charge(1_000, 0, NOW)).isZero();
     assertThat(rate.charge(5_000, 0, NOW)).isEqualTo(TimeUnit.SECONDS.toNanos(5));
 
-    assertThat(rate.owedNanos(NOW + 4_000)).isEqualTo(TimeUnit.SECONDS.toNanos(1));
-    assertThat(rate.owedNanos(NOW + 5_000)).isZero();
-    assertThat(rate.isQuiet(NOW + 5_000)).isFalse();
-    assertThat(rate.isQuiet(NOW + 6_000)).isTrue();
+    assertThat(rate.debtNanos(NOW + 4_000)).isEqualTo(TimeUnit.SECONDS.toNanos(1));
+    assertThat(rate.debtNanos(NOW + 5_000)).isZero();
+    assertThat(rate.isFull(NOW + 5_000)).isFalse();
+    assertThat(rate.isFull(NOW + 6_000)).isTrue();
   }
 
   @Test
-  void loops_that_share_a_rate_get_no_more_than_it_together() throws InterruptedException {
+  void loops_that_share_a_rate_stay_within_it_in_total() throws InterruptedException {
     int loops = 4;
-    var rate = new Rate(100_000, loops, null);
+    var rate = new AtomicTokenBucket(100_000, loops, null);
     var taken = new AtomicLong();
     var done = new CountDownLatch(loops);
     for (int i = 0; i < loops; i++) {
@@ -82,7 +82,7 @@ class RateTest {
   }
 
   @Test
-  void an_allowance_is_forgotten_when_nobody_uses_it_and_it_is_as_good_as_new() {
+  void an_allowance_is_evicted_when_it_is_unused_and_fully_refilled() {
     var all = new Allowances(new RateLimits(5, 1, 0, 0), 1, 100, false);
     Allowance used = requireNonNull(all.use("a", NOW));
     assertThat(all.mayConnect("b", NOW)).isTrue();
@@ -97,7 +97,7 @@ class RateTest {
   }
 
   @Test
-  void one_that_still_owes_is_kept_for_who_comes_back() {
+  void an_overdrawn_allowance_is_kept_for_a_client_that_reconnects() {
     var all = new Allowances(new RateLimits(0, 1, 0, 0), 1, 100, false);
     Allowance used = requireNonNull(all.use("a", NOW));
     requireNonNull(used.messages).charge(60, 0, NOW);
@@ -121,7 +121,7 @@ class RateTest {
   }
 
   @Test
-  void an_address_that_is_refused_takes_nothing_of_what_is_for_its_listener() throws Exception {
+  void a_refused_address_does_not_consume_the_rate_of_its_listener() throws Exception {
     var onePerSecond = new RateLimits(1, 0, 0, 0);
     var rates =
         new Rates(

@@ -62,7 +62,8 @@ class RewritesTest {
   }
 
   @Test
-  void each_side_has_its_rules_and_the_first_that_speaks_of_a_topic_does_it() throws Exception {
+  void publish_and_subscribe_have_separate_rules_and_the_first_matching_rule_applies()
+      throws Exception {
     Rewrites rules =
         rules(
             new RewriteRule(Action.PUBLISH, "a/#", ".*", "published"),
@@ -77,7 +78,7 @@ class RewritesTest {
   }
 
   @Test
-  void names_are_put_in_as_one_level_or_the_client_is_refused() {
+  void placeholders_must_expand_to_exactly_one_topic_level() {
     Rewrites rules = rules(rule("own/#", "^own/(.*)", "of/%u/%c/$1"));
 
     assertThat(rules.ofTopic("own/x", ANN)).isEqualTo(new Outcome.Other("of/ann/c1/x", 1));
@@ -88,7 +89,7 @@ class RewritesTest {
   }
 
   @Test
-  void nobody_gets_past_a_rule_by_a_line_break() {
+  void a_line_break_cannot_bypass_a_rule() {
     Rewrites rules = rules(rule("#", "^(.+)$", "of/%u/$1"));
 
     assertThat(rules.ofTopic("of/bob/x\ny", ANN))
@@ -96,7 +97,7 @@ class RewritesTest {
   }
 
   @Test
-  void what_would_be_no_topic_or_one_with_a_meaning_is_refused() throws MalformedPacket {
+  void a_rewrite_to_an_invalid_or_reserved_topic_is_refused() throws MalformedPacket {
     Rewrites rules = rules(rule("a/#", "^a/(.*)", "$1"));
 
     assertThat(rules.ofTopic("a/b", ANN)).isEqualTo(new Outcome.Other("b", 1));
@@ -107,7 +108,7 @@ class RewritesTest {
   }
 
   @Test
-  void an_expression_that_explodes_elsewhere_is_done_at_once() {
+  void a_regex_prone_to_catastrophic_backtracking_finishes_quickly() {
     Rewrites rules = rules(rule("#", "^(a+)+$", "x"), rule("#", "^(a|aa)+b$", "y"));
     String topic = "a".repeat(1_000) + "!";
 
@@ -131,7 +132,7 @@ class RewritesTest {
         "a | a | a#/b | does not produce a valid topic",
       })
   @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void rules_that_cannot_be_are_refused_with_what_is_wrong(
+  void invalid_rules_are_rejected_with_the_reason(
       String source, String regex, String destination, @Nullable String expectedMessage) {
     assertThatThrownBy(() -> rule(source, regex, destination))
         .isInstanceOf(IllegalArgumentException.class)

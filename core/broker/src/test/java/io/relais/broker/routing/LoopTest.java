@@ -108,7 +108,7 @@ class LoopTest {
   }
 
   @Test
-  void a_turn_that_fails_is_not_the_last_one() {
+  void a_loop_keeps_running_after_a_failed_turn() {
     var bus = new FailingBus();
     tree.add("a", new RemoteNode("other", bus, 2));
     first.publish(message(1));
@@ -137,7 +137,7 @@ class LoopTest {
   }
 
   @Test
-  void a_batch_that_fails_no_longer_counts_as_on_its_way() {
+  void a_failed_batch_no_longer_counts_as_in_flight() {
     var handOff = new HandOff(first.loop(), second);
     var routerOfOneLoop =
         new Router(

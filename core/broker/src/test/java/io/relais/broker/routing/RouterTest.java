@@ -29,7 +29,7 @@ class RouterTest {
   }
 
   @Test
-  void a_message_that_is_stored_visits_no_loop_for_persistent_sessions() {
+  void a_stored_message_is_not_routed_directly_to_persistent_sessions() {
     SubscriptionList persistent = tree.attach("a/#", 1, PERSISTENT);
     SubscriptionList both = tree.attach("a/#", 2, PERSISTENT);
     SubscriptionList other = tree.attach("a/+", 2, TRANSIENT);
@@ -44,7 +44,7 @@ class RouterTest {
   }
 
   @Test
-  void a_list_that_is_taken_out_leaves_the_other_kind() {
+  void detaching_the_transient_list_keeps_the_persistent_list() {
     SubscriptionList persistent = tree.attach("a", 0, PERSISTENT);
     var _ = tree.attach("a", 0, TRANSIENT);
 

@@ -24,7 +24,7 @@ class LocalClientsTest {
   }
 
   @Test
-  void any_other_node_waits_for_its_store() {
+  void a_node_that_is_not_drained_waits_for_its_store() {
     assertThat(flushesAtOnce(false)).isFalse();
     assertThat(loop.lane.looks).isOne();
   }

@@ -33,7 +33,7 @@ class ReadRightsTest {
   private final OneLoop.Connected client =
       node.connect("c", ProtocolVersion.MQTT_5, true, Properties.NONE);
   private final ReadRights rights = client.outbound.rights();
-  private final ArrayDeque<Consumer<Verdict>> questions = new ArrayDeque<>();
+  private final ArrayDeque<Consumer<Verdict>> pendingChecks = new ArrayDeque<>();
   private final SessionRecheck.Queues queues =
       new SessionRecheck.Queues(RecheckQueue.SLOTS, () -> 0);
   private int finished;
@@ -56,7 +56,7 @@ class ReadRightsTest {
                   int qos,
                   boolean retain,
                   Consumer<Verdict> later) {
-                questions.add(later);
+                pendingChecks.add(later);
                 return Verdict.LATER;
               }
 
@@ -66,7 +66,7 @@ class ReadRightsTest {
                 if (filter.equals("throws")) {
                   throw new IllegalStateException();
                 }
-                questions.add(later);
+                pendingChecks.add(later);
                 return Verdict.LATER;
               }
 
@@ -97,7 +97,7 @@ class ReadRightsTest {
   }
 
   private void passRetryTime() {
-    node.pass(SessionRecheck.RETRY_MILLIS);
+    node.advanceTime(SessionRecheck.RETRY_MILLIS);
     node.runTasks();
   }
 
@@ -109,17 +109,17 @@ class ReadRightsTest {
     return () -> all;
   }
 
-  private void answer(Verdict... verdicts) {
+  private void respond(Verdict... verdicts) {
     for (Verdict verdict : verdicts) {
-      questions.remove().accept(verdict);
+      pendingChecks.remove().accept(verdict);
       node.runTasks();
     }
   }
 
   @Test
-  void only_topics_of_allowed_subscriptions_pass_also_after_the_refused_one_has_ended() {
+  void only_topics_of_allowed_subscriptions_pass_even_after_the_denied_one_is_removed() {
     review("#", "a/#", "$share/g/a/#");
-    answer(Verdict.DENY, Verdict.ALLOW, Verdict.ALLOW);
+    respond(Verdict.DENY, Verdict.ALLOW, Verdict.ALLOW);
     rights.onUnsubscribed(Records.filter("#"));
     rights.onUnsubscribed(Records.filter("a/#"));
     rights.onSubscribed(Records.filter("b"), true);
@@ -128,42 +128,42 @@ class ReadRightsTest {
   }
 
   @Test
-  void a_change_during_a_review_begins_it_again() {
+  void a_policy_change_during_a_review_restarts_the_review() {
     review("a");
     rights.onPolicy();
-    answer(Verdict.ALLOW);
+    respond(Verdict.ALLOW);
     assertThat(finished).isZero();
 
-    answer(Verdict.DENY);
+    respond(Verdict.DENY);
 
     assertThat(finished).isOne();
     assertThat(rights.holdsBack("a")).isTrue();
   }
 
   @Test
-  void a_permission_can_come_back() {
+  void a_revoked_permission_can_be_granted_again() {
     review("a");
-    answer(Verdict.DENY);
+    respond(Verdict.DENY);
     review("a");
-    answer(Verdict.ALLOW);
+    respond(Verdict.ALLOW);
 
-    assertThat(rights.ofQueued("a", true)).isEqualTo(Verdict.ALLOW);
+    assertThat(rights.authorizeQueued("a", true)).isEqualTo(Verdict.ALLOW);
   }
 
   @Test
   void only_a_denied_subscription_is_retried_until_it_is_allowed_even_through_a_failure() {
     recheck("a", "b").request(false);
-    answer(Verdict.ALLOW, Verdict.DENY);
+    respond(Verdict.ALLOW, Verdict.DENY);
 
     passRetryTime();
-    answer(Verdict.FAILED);
+    respond(Verdict.FAILED);
     assertThat(Stream.of("a", "b").filter(rights::holdsBack)).containsExactly("b");
     passRetryTime();
-    answer(Verdict.ALLOW);
+    respond(Verdict.ALLOW);
     passRetryTime();
 
     assertThat(rights.holdsBack("b")).isFalse();
-    assertThat(questions).isEmpty();
+    assertThat(pendingChecks).isEmpty();
     assertThat(client.connection.endedWith).isNull();
   }
 
@@ -171,12 +171,12 @@ class ReadRightsTest {
   void a_denied_will_is_retried_and_the_last_decision_counts_at_the_end() {
     var will = new WillRights(WILL);
     new SessionRecheck(client.session, rights, will, List::of, () -> {}, queues).request(false);
-    answer(Verdict.DENY);
+    respond(Verdict.DENY);
     assertThat(will.mayPublish(client.session)).isFalse();
-    assertThat(questions.remove()).isEqualTo(BackgroundCheck.CACHE_ONLY);
+    assertThat(pendingChecks.remove()).isEqualTo(BackgroundCheck.CACHE_ONLY);
 
     passRetryTime();
-    answer(Verdict.ALLOW);
+    respond(Verdict.ALLOW);
 
     assertThat(will.mayPublish(client.session)).isTrue();
   }
@@ -188,9 +188,9 @@ class ReadRightsTest {
 
     recheck.request(true);
     recheck.request(false);
-    answer(Verdict.ALLOW, Verdict.DENY);
+    respond(Verdict.ALLOW, Verdict.DENY);
 
-    assertThat(questions).isEmpty();
+    assertThat(pendingChecks).isEmpty();
     assertThat(rights.holdsBack("a")).isTrue();
   }
 
@@ -199,14 +199,14 @@ class ReadRightsTest {
     queues.bulk().add(_ -> {}); // occupies the only slot
     SessionRecheck recheck = recheck("a");
     recheck.request(false);
-    assertThat(questions).isEmpty();
+    assertThat(pendingChecks).isEmpty();
 
     recheck.request(true);
-    answer(Verdict.DENY);
+    respond(Verdict.DENY);
     assertThat(rights.holdsBack("a")).isTrue();
 
     passRetryTime();
-    answer(Verdict.ALLOW);
+    respond(Verdict.ALLOW);
     assertThat(rights.holdsBack("a")).isFalse();
   }
 
@@ -218,18 +218,18 @@ class ReadRightsTest {
 
     client.session.end();
     rights.end();
-    answer(Verdict.DENY);
+    respond(Verdict.DENY);
     passRetryTime();
 
     assertThat(next).isTrue();
-    assertThat(questions).isEmpty();
+    assertThat(pendingChecks).isEmpty();
   }
 
   @Test
-  void an_answer_after_the_end_changes_nothing() {
+  void a_verdict_after_the_session_has_ended_is_ignored() {
     review("a");
     rights.end();
-    answer(Verdict.ALLOW);
+    respond(Verdict.ALLOW);
 
     assertThat(finished).isZero();
   }

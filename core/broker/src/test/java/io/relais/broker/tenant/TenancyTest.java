@@ -91,7 +91,7 @@ class TenancyTest {
     "gone, b,, $tenant/b/x",
     "inner, u,, x"
   })
-  void a_former_member_gets_only_a_tenant_that_is_meant_for_it(
+  void a_former_member_is_refused_unless_it_is_explicitly_assigned_to_a_tenant(
       String listener, String user, String group, String expected) {
     var settings =
         new Tenancy.Settings(
@@ -132,7 +132,7 @@ class TenancyTest {
   }
 
   @Test
-  void what_is_on_its_way_to_the_store_counts() {
+  void pending_writes_count_towards_the_limits_of_a_tenant() {
     Tenant tenant = tenancy.all().getFirst();
     assertThat(tenant.enter("x", true)).isNull();
     assertThat(tenant.enter("y", true)).contains("tenants.a.sessions");
@@ -145,7 +145,7 @@ class TenancyTest {
   }
 
   @Test
-  void its_rates_hold_for_all_nodes_together() {
+  void the_rate_limits_of_a_tenant_apply_across_all_nodes() {
     var off = new RateSettings(RateLimits.OFF, RateLimits.OFF, RateLimits.OFF, RateLimits.OFF);
     List<Rates> nodes = List.of(new Rates(off, 1, 10, true), new Rates(off, 1, 10, true));
     nodes.forEach(rates -> rates.setTenants(Map.of(new Mount("a/"), new RateLimits(1, 0, 0, 0))));

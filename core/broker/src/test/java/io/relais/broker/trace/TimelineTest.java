@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class TimelineTest {
   @Test
-  void of_long_names_only_the_beginning_is_remembered() {
+  void long_names_are_truncated() {
     Timeline timeline = new Timeline(0, 10);
     String longName = "x".repeat(60_000);
 

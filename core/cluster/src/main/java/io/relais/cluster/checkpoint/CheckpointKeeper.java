@@ -38,13 +38,13 @@ public final class CheckpointKeeper implements AutoCloseable {
   private final Tables tables;
   private final Runnable wake;
   private final ExecutorService thread;
-  private final AtomicBoolean isMaking = new AtomicBoolean();
+  private final AtomicBoolean isCreating = new AtomicBoolean();
   private volatile boolean isPrepared; // ready for the applier to link the files
   private volatile @Nullable Exception failure;
   private volatile boolean hasFetched;
   private boolean closed; // guarded by this
   private long bytes;
-  private long madeNanos;
+  private long createdNanos;
   private int renewals;
 
   /// @param wake makes the applier call [#poll] soon
@@ -57,7 +57,7 @@ public final class CheckpointKeeper implements AutoCloseable {
       ExecutorService thread,
       Clock clock) {
     this.clock = clock;
-    this.madeNanos = clock.nanos();
+    this.createdNanos = clock.nanos();
     this.checkpoints = checkpoints;
     this.others = others;
     this.sources = new CopySources(clock);
@@ -94,13 +94,13 @@ public final class CheckpointKeeper implements AutoCloseable {
   /// Returns true once for each checkpoint that is due.
   public boolean takeDue() {
     long dueNanos = renewals > 0 ? RENEWAL_NANOS : DUE_NANOS;
-    boolean isDue = bytes >= DUE_BYTES || bytes > 0 && clock.nanos() - madeNanos >= dueNanos;
-    if (!isDue || isMaking.get()) {
+    boolean isDue = bytes >= DUE_BYTES || bytes > 0 && clock.nanos() - createdNanos >= dueNanos;
+    if (!isDue || isCreating.get()) {
       return false;
     }
     bytes = 0;
     renewals = Math.max(0, renewals - 1);
-    madeNanos = clock.nanos();
+    createdNanos = clock.nanos();
     return true;
   }
 
@@ -114,7 +114,7 @@ public final class CheckpointKeeper implements AutoCloseable {
     if (closed) {
       return Position.NONE;
     }
-    if (isMaking.compareAndSet(false, true)) {
+    if (isCreating.compareAndSet(false, true)) {
       thread.execute(this::prepare);
     }
     return checkpoints.needsLog() && !isDiskFull ? Position.NONE : newest;
@@ -147,7 +147,7 @@ public final class CheckpointKeeper implements AutoCloseable {
 
   private synchronized void link(Position last) {
     if (closed || last.index() <= checkpoints.newest().index()) {
-      isMaking.set(false);
+      isCreating.set(false);
       return;
     }
     try {
@@ -161,7 +161,7 @@ public final class CheckpointKeeper implements AutoCloseable {
   private void finish(Position at) {
     try {
       checkpoints.finish(at);
-      isMaking.set(false);
+      isCreating.set(false);
     } catch (IOException | RuntimeException e) {
       failure = e;
     }

@@ -174,10 +174,10 @@ public final class CheckpointTransfer implements CheckpointStorage {
 
   @Override
   public synchronized boolean needsLog() {
-    return offers.values().stream().anyMatch(offer -> !isOver(offer));
+    return offers.values().stream().anyMatch(offer -> !isExpired(offer));
   }
 
-  private boolean isOver(Offer offer) {
+  private boolean isExpired(Offer offer) {
     return offer.readers == 0 && clock.nanos() - offer.endedNanos > KEPT.toNanos();
   }
 
@@ -185,7 +185,7 @@ public final class CheckpointTransfer implements CheckpointStorage {
   public void release() throws IOException {
     List<Offer> expired;
     synchronized (this) {
-      expired = offers.values().stream().filter(this::isOver).toList();
+      expired = offers.values().stream().filter(this::isExpired).toList();
       offers.values().removeAll(expired);
     }
     for (Offer offer : expired) {
@@ -231,7 +231,7 @@ public final class CheckpointTransfer implements CheckpointStorage {
             from,
             canResume ? KIND : Transfers.WHOLE_CHECKPOINT,
             (in, out) -> {
-              String id = canResume ? askForRest(into, in, out) : "";
+              String id = canResume ? requestRemainder(into, in, out) : "";
               if (id.isEmpty() || !id.equals(downloading)) {
                 DataDirectory.delete(into);
                 PrivateFiles.createFolder(into);
@@ -250,7 +250,7 @@ public final class CheckpointTransfer implements CheckpointStorage {
     return name;
   }
 
-  private String askForRest(Path into, DataInputStream in, DataOutputStream out)
+  private String requestRemainder(Path into, DataInputStream in, DataOutputStream out)
       throws IOException {
     List<Path> present = files(into);
     out.writeUTF(downloading);

@@ -45,7 +45,7 @@ public final class Checkpoints {
     DataDirectory.delete(held);
     PrivateFiles.createFolder(folder);
     PrivateFiles.createFolder(held);
-    noteNewest();
+    refreshNewest();
   }
 
   /// Returns the position of the newest checkpoint, or [Position#NONE] if there is no checkpoint.
@@ -53,7 +53,7 @@ public final class Checkpoints {
     return newest;
   }
 
-  private void noteNewest() {
+  private void refreshNewest() {
     List<Path> all = all();
     newest = all.isEmpty() ? Position.NONE : position(all.getLast());
   }
@@ -77,7 +77,7 @@ public final class Checkpoints {
   private void delete(Path checkpoint) throws IOException {
     Path doomed = Files.createTempDirectory(held, "old").resolve("checkpoint");
     Files.move(checkpoint, doomed, StandardCopyOption.ATOMIC_MOVE);
-    noteNewest();
+    refreshNewest();
     release(doomed);
   }
 
@@ -141,7 +141,7 @@ public final class Checkpoints {
   public synchronized void moveTo(Path target) throws IOException {
     Files.move(folder, target, StandardCopyOption.ATOMIC_MOVE);
     PrivateFiles.createFolder(folder);
-    noteNewest();
+    refreshNewest();
   }
 
   public synchronized void clear() throws IOException {
@@ -154,7 +154,7 @@ public final class Checkpoints {
     PrivateFiles.syncAll(from);
     Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
     PrivateFiles.sync(folder);
-    noteNewest();
+    refreshNewest();
     List<Path> all = all();
     for (Path old : all.subList(0, Math.max(0, all.size() - KEPT))) {
       delete(old);

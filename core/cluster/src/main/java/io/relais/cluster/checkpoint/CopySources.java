@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: its monitor.
 final class CopySources {
-  static final Duration LEFT_OUT = Duration.ofSeconds(15);
+  static final Duration EXCLUSION_PERIOD = Duration.ofSeconds(15);
 
   private final Clock clock;
   private final Map<String, Long> unusableNanos = new HashMap<>();
@@ -26,7 +26,7 @@ final class CopySources {
 
   /// @return null if no node can be tried now
   synchronized @Nullable String choose(String leader, Map<String, Presence> others) {
-    unusableNanos.values().removeIf(nanos -> clock.nanos() - nanos >= LEFT_OUT.toNanos());
+    unusableNanos.values().removeIf(nanos -> clock.nanos() - nanos >= EXCLUSION_PERIOD.toNanos());
     Presence leading = others.get(leader);
     boolean isLeaderDamaged = leading != null && leading.health().isDamaged();
     List<String> candidates =

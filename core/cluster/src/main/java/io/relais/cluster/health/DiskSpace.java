@@ -24,13 +24,13 @@ public final class DiskSpace {
           "The broker's disk is nearly full (limits.disk-reserve-bytes)");
 
   private static final long CHECK_INTERVAL_MILLIS = 200;
-  private static final long RECLAIMS_EACH_MILLIS = 2_000;
+  private static final long RECLAIM_INTERVAL_MILLIS = 2_000;
 
   private final Tables tables;
   private final long reserveBytes;
   private volatile long usable; // free bytes at the last check
   private long taken; // bytes submitted since the last check
-  private long lookedAt = -CHECK_INTERVAL_MILLIS; // the log time of an empty node begins at 0
+  private long checkedAt = -CHECK_INTERVAL_MILLIS; // the log time of an empty node begins at 0
   private long reclaimedAt;
   private volatile boolean full;
 
@@ -62,9 +62,9 @@ public final class DiskSpace {
     }
     if (submission.command instanceof Command.Claim
         || submission.command instanceof Command.KeepBirth) {
-      return takesWill(bytes);
+      return tryTakeForWill(bytes);
     }
-    boolean hasRoom = takes(bytes) && !isFullElsewhere;
+    boolean hasRoom = tryTake(bytes) && !isFullElsewhere;
     Lane.Series series = submission.series;
     if (series == null) {
       return hasRoom;
@@ -73,10 +73,10 @@ public final class DiskSpace {
     return !series.isRefused;
   }
 
-  private boolean takes(int bytes) {
+  private boolean tryTake(int bytes) {
     taken += bytes;
     if (!full && usable - taken < reserveBytes) {
-      close();
+      markFull();
     }
     return !full;
   }
@@ -84,7 +84,7 @@ public final class DiskSpace {
   /// Counts a will or a Sparkplug birth, and returns whether it fits. Both may use half of the
   /// reserve: wills because clients that connect to drain their queues have wills too, and births
   /// because all later data of their device depends on them.
-  private boolean takesWill(int bytes) {
+  private boolean tryTakeForWill(int bytes) {
     taken += bytes;
     return usable - taken >= reserveBytes / 2;
   }
@@ -95,25 +95,25 @@ public final class DiskSpace {
   }
 
   private void poll(long nowMillis, boolean atOnce) {
-    if (!atOnce && nowMillis - lookedAt < CHECK_INTERVAL_MILLIS) {
+    if (!atOnce && nowMillis - checkedAt < CHECK_INTERVAL_MILLIS) {
       return;
     }
-    lookedAt = nowMillis;
+    checkedAt = nowMillis;
     taken = 0;
     usable = tables.usableBytes();
     if (!full && usable < reserveBytes) {
-      close();
+      markFull();
     } else if (full && usable >= reserveBytes + reserveBytes / 4) {
       full = false;
       LOG.info("The disk has {} MiB free again, so Relais accepts all messages", usable >> 20);
     }
-    if (full && nowMillis - reclaimedAt >= RECLAIMS_EACH_MILLIS) {
+    if (full && nowMillis - reclaimedAt >= RECLAIM_INTERVAL_MILLIS) {
       reclaimedAt = nowMillis;
       tables.reclaim();
     }
   }
 
-  private void close() {
+  private void markFull() {
     full = true;
     LOG.warn(
         "The disk has only {} MiB free, less than the reserve of {} MiB"

@@ -37,14 +37,14 @@ public final class ReplicaCheck {
   }
 
   private static final class Applied {
-    final Report own;
+    final Report localReport;
     final Map<String, Long> others = new TreeMap<>();
     boolean isReported; // already reported, or queued in `owed`
     boolean isInLog; // this node's report is in the log
     List<String> contradicting = List.of(); // the majority that disagrees, or empty
 
     Applied(Report localReport) {
-      this.own = localReport;
+      this.localReport = localReport;
     }
   }
 
@@ -88,7 +88,7 @@ public final class ReplicaCheck {
       return Report.NONE;
     }
     last.getValue().isReported = true;
-    return last.getValue().own;
+    return last.getValue().localReport;
   }
 
   /// @param isRecent false while this node replays old entries
@@ -99,7 +99,7 @@ public final class ReplicaCheck {
       return List.of();
     }
     if (from.equals(node)) {
-      applied.isInLog |= report.equals(applied.own);
+      applied.isInLog |= report.equals(applied.localReport);
     } else if (isRecent) {
       compare(applied, from, report);
     }
@@ -108,7 +108,7 @@ public final class ReplicaCheck {
 
   private void compare(Applied applied, String from, Report report) {
     applied.others.put(from, report.digest);
-    if (report.digest == applied.own.digest) {
+    if (report.digest == applied.localReport.digest) {
       return;
     }
     if (!differing().contains(from)) {
@@ -118,7 +118,7 @@ public final class ReplicaCheck {
     differedNanos.put(from, clock.nanos());
     if (!applied.isReported && owed.size() < OWED_MAX) {
       applied.isReported = true;
-      owed.add(applied.own);
+      owed.add(applied.localReport);
     }
     Set<String> currentVoters = voters.get();
     List<String> agreeing =

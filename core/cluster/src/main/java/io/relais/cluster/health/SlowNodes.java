@@ -22,7 +22,7 @@ public final class SlowNodes {
   static final long LAG_BYTES_MAX = 64 << 20;
   static final Duration STUCK = Duration.ofSeconds(10);
   static final Duration HOLD_MAX = Duration.ofSeconds(1);
-  private static final long EACH_NANOS = Duration.ofMillis(100).toNanos();
+  private static final long INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
   private static final int MARKS_MAX = 1_000;
 
   /// When this node applied an entry, and how many bytes it had applied before.
@@ -36,7 +36,7 @@ public final class SlowNodes {
   private Map<String, Seen> seen = Map.of();
   private long bytes;
   private long markedNanos;
-  private long lookedNanos;
+  private long checkedNanos;
   private volatile Set<String> names = Set.of();
 
   public SlowNodes(Supplier<Collection<Presence>> others) {
@@ -44,7 +44,7 @@ public final class SlowNodes {
   }
 
   public void onApplied(long index, int entryBytes, long nowNanos) {
-    if (marks.isEmpty() || nowNanos - markedNanos >= EACH_NANOS) {
+    if (marks.isEmpty() || nowNanos - markedNanos >= INTERVAL_NANOS) {
       markedNanos = nowNanos;
       marks.put(index, new Mark(nowNanos, bytes));
       if (marks.size() > MARKS_MAX) {
@@ -55,10 +55,10 @@ public final class SlowNodes {
   }
 
   public void poll(long nowNanos) {
-    if (Math.abs(nowNanos - lookedNanos) < EACH_NANOS) {
+    if (Math.abs(nowNanos - checkedNanos) < INTERVAL_NANOS) {
       return;
     }
-    lookedNanos = nowNanos;
+    checkedNanos = nowNanos;
     Map<String, Seen> next = new HashMap<>();
     Set<String> slow = new HashSet<>();
     for (Presence other : others.get()) {

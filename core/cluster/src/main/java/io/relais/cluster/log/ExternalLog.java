@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 public final class ExternalLog implements ReplicatedLog {
   private static final Logger LOG = LoggerFactory.getLogger(ExternalLog.class);
   private static final long RETRY_MILLIS = 500;
-  private static final Duration WARNS_EACH = Duration.ofSeconds(30);
+  private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
   private static final long REPORT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
 
@@ -65,12 +65,12 @@ public final class ExternalLog implements ReplicatedLog {
   private volatile boolean closed;
 
   // Used only by the reader.
-  private Position given; // the last entry passed to the replica, or the checkpoint
+  private Position lastApplied; // the last entry passed to the replica, or the checkpoint
   // gaps after `lastApplied`: index before -> index after
   private final Map<Long, Long> gaps = new HashMap<>();
   private final Interval warnings;
-  private Position told = Position.NONE;
-  private long toldNanos;
+  private Position lastReported = Position.NONE;
+  private long reportedNanos;
 
   /// Starts to pass the entries after the newest checkpoint to the replica. A checkpoint must
   /// exist.
@@ -79,16 +79,16 @@ public final class ExternalLog implements ReplicatedLog {
   ///   next
   public ExternalLog(Settings settings, Replica replica, Consumer<Throwable> failed, Clock clock) {
     this.clock = clock;
-    this.warnings = new Interval(clock, WARNS_EACH);
-    this.toldNanos = clock.nanos();
+    this.warnings = new Interval(clock, WARNING_INTERVAL);
+    this.reportedNanos = clock.nanos();
     this.settings = settings;
     this.server = settings.server();
     this.replica = replica;
     this.failed = failed;
     this.leadership = new Leadership(settings.node(), settings.members());
-    this.given = replica.newestCheckpoint();
-    this.keepFrom = given.index();
-    this.readIndex = given.index();
+    this.lastApplied = replica.newestCheckpoint();
+    this.keepFrom = lastApplied.index();
+    this.readIndex = lastApplied.index();
     this.reader = Thread.ofPlatform().daemon().name("relais-log-reader").start(this::run);
   }
 
@@ -113,9 +113,9 @@ public final class ExternalLog implements ReplicatedLog {
   /// Reads records from a new connection. Returns when the last applied entry must be checked
   /// again.
   private void follow() throws IOException, InterruptedException {
-    try (var cursor = new LogCursor(server, given.index(), clock)) {
-      require(cursor.find(settings.cluster(), given));
-      readIndex = given.index();
+    try (var cursor = new LogCursor(server, lastApplied.index(), clock)) {
+      require(cursor.find(settings.cluster(), lastApplied));
+      readIndex = lastApplied.index();
       try (var currentWriter =
           new LogWriter(
               cursor.connection(),
@@ -136,7 +136,7 @@ public final class ExternalLog implements ReplicatedLog {
             onRecord(next, currentWriter);
             readIndex = next.index();
           }
-          if (clock.nanos() - toldNanos >= REPORT_INTERVAL_NANOS) {
+          if (clock.nanos() - reportedNanos >= REPORT_INTERVAL_NANOS) {
             reportApplied();
           }
         }
@@ -148,10 +148,10 @@ public final class ExternalLog implements ReplicatedLog {
   }
 
   private void reportApplied() {
-    if (!closed && !given.equals(told)) {
-      told = given;
-      toldNanos = clock.nanos();
-      settings.applied().accept(given);
+    if (!closed && !lastApplied.equals(lastReported)) {
+      lastReported = lastApplied;
+      reportedNanos = clock.nanos();
+      settings.applied().accept(lastApplied);
     }
   }
 
@@ -161,12 +161,12 @@ public final class ExternalLog implements ReplicatedLog {
       case DELETED ->
           throw new LogException(
               "This node fell so far behind that %s no longer has record %d. Start the node again: it copies the data from another node"
-                  .formatted(server, given.index()),
+                  .formatted(server, lastApplied.index()),
               null);
       case LOST ->
           throw new LogException(
               "This node has applied record %d, but %s has lost it. Acknowledged messages may be lost. Start the node again: it continues with what the log has"
-                  .formatted(given.index(), server),
+                  .formatted(lastApplied.index(), server),
               null);
     }
   }
@@ -194,7 +194,7 @@ public final class ExternalLog implements ReplicatedLog {
       currentWriter.awaitConfirmed(record.stamp(), server.timeout());
     }
     if (isOwn) {
-      currentWriter.onCameBack(record.stamp());
+      currentWriter.onReadBack(record.stamp());
     }
     Leadership.Claim known = leadership.claim();
     leadership.onRecord(record, isOwn, clock.nanos());
@@ -206,15 +206,15 @@ public final class ExternalLog implements ReplicatedLog {
       LOG.info("This node can reach {} again", server);
     }
     if (record.kind() == Kind.ENTRY) {
-      given = new Position(record.stamp(), stored.index());
+      lastApplied = new Position(record.stamp(), stored.index());
       gaps.keySet().removeIf(before -> before < stored.index());
-      replica.apply(given, record.entry());
+      replica.apply(lastApplied, record.entry());
     }
   }
 
   private void onProblem(String reason) {
     if (!closed && (problem == null || warnings.tryStart())) {
-      warnings.endAfter(WARNS_EACH);
+      warnings.endAfter(WARNING_INTERVAL);
       LOG.warn("This node cannot use the cluster's log, so it acknowledges nothing: {}", reason);
     }
     problem = reason;

@@ -38,15 +38,15 @@ final class Leadership {
         Comparator.comparingLong(Claim::term).thenComparing(Claim::node);
   }
 
-  private record Heard(long nanos, long keepFrom, Claim claim) {}
+  private record LastRecord(long nanos, long keepFrom, Claim claim) {}
 
   private final String node;
   private final Supplier<Set<String>> members;
-  private final Map<String, Heard> heard = new HashMap<>();
+  private final Map<String, LastRecord> lastSeen = new HashMap<>();
   private Claim claim = Claim.NONE;
   private boolean hadContact;
   private long contactSinceNanos;
-  private long cameBackNanos; // when this node last read a record of its own
+  private long readBackNanos; // when this node last read a record of its own
   private long knownUntilNanos; // when this node sent that record
 
   Leadership(String node, Supplier<Set<String>> members) {
@@ -59,7 +59,7 @@ final class Leadership {
     if (Claim.ORDER.compare(record.claim(), claim) > 0) {
       claim = record.claim();
     }
-    heard.put(record.node(), new Heard(nowNanos, record.keepFrom(), record.claim()));
+    lastSeen.put(record.node(), new LastRecord(nowNanos, record.keepFrom(), record.claim()));
     notifyAll();
     if (!isOwn) {
       return;
@@ -68,10 +68,10 @@ final class Leadership {
       contactSinceNanos = nowNanos;
     }
     hadContact = true;
-    cameBackNanos = nowNanos;
+    readBackNanos = nowNanos;
     knownUntilNanos = record.sentNanos();
     Set<String> all = members.get();
-    heard.keySet().retainAll(all);
+    lastSeen.keySet().retainAll(all);
     if (all.contains(node) && (!all.contains(claim.node()) || isSilent(claim.node(), TAKE_OVER))) {
       handTo(node);
     }
@@ -98,7 +98,7 @@ final class Leadership {
   }
 
   private boolean leads(String other) {
-    Heard last = heard.get(other);
+    LastRecord last = lastSeen.get(other);
     return last != null && last.claim.equals(claim) && claim.node().equals(other);
   }
 
@@ -111,7 +111,7 @@ final class Leadership {
   }
 
   private boolean hasContact(long nowNanos) {
-    return hadContact && nowNanos - cameBackNanos < CONTACT.toNanos();
+    return hadContact && nowNanos - readBackNanos < CONTACT.toNanos();
   }
 
   /// See [ReplicatedLog#silent].
@@ -124,7 +124,7 @@ final class Leadership {
   }
 
   private boolean isSilent(String other, Duration since) {
-    Heard last = heard.get(other);
+    LastRecord last = lastSeen.get(other);
     long nanos = knownUntilNanos - contactSinceNanos;
     return Math.min(nanos, last == null ? nanos : knownUntilNanos - last.nanos) >= since.toNanos();
   }
@@ -136,9 +136,9 @@ final class Leadership {
   /// few disks would have the data.
   synchronized long neededFrom(long nowNanos) {
     List<Long> needs =
-        heard.values().stream()
+        lastSeen.values().stream()
             .filter(seen -> nowNanos - seen.nanos < TAKE_OVER.toNanos())
-            .map(Heard::keepFrom)
+            .map(LastRecord::keepFrom)
             .sorted()
             .toList();
     boolean mayDelete = node.equals(leader(nowNanos)) && 2 * needs.size() > members.get().size();

@@ -26,13 +26,13 @@ public final class LogCursor implements AutoCloseable {
   private final LogServer server;
   private final LogServer.Connection connection;
   private final ArrayDeque<Stored> fetched = new ArrayDeque<>();
-  private long heardNanos; // start of the last read that returned records
+  private long lastReceivedNanos; // start of the last read that returned records
 
   LogCursor(LogServer server, long from, Clock clock) throws IOException, InterruptedException {
     this.clock = clock;
     this.server = server;
     this.connection = server.connect(from);
-    this.heardNanos = clock.nanos();
+    this.lastReceivedNanos = clock.nanos();
   }
 
   /// Checks whether the server still has a record.
@@ -97,7 +97,7 @@ public final class LogCursor implements AutoCloseable {
   private long probe(UUID cluster) throws IOException, InterruptedException {
     long stamp = newStamp();
     connection.append(LogRecord.probe(cluster, stamp).encode());
-    heardNanos = clock.nanos();
+    lastReceivedNanos = clock.nanos();
     return stamp;
   }
 
@@ -114,13 +114,13 @@ public final class LogCursor implements AutoCloseable {
   @Nullable Stored next() throws IOException, InterruptedException {
     if (fetched.isEmpty()) {
       long nowNanos = clock.nanos();
-      if (nowNanos - heardNanos > server.timeout().toNanos()) {
+      if (nowNanos - lastReceivedNanos > server.timeout().toNanos()) {
         throw new IOException(
             "No record has arrived from %s for %d ms"
                 .formatted(server, server.timeout().toMillis()));
       }
       fetched.addAll(connection.read());
-      heardNanos = fetched.isEmpty() ? heardNanos : nowNanos;
+      lastReceivedNanos = fetched.isEmpty() ? lastReceivedNanos : nowNanos;
     }
     return fetched.poll();
   }

@@ -77,10 +77,10 @@ record LogRecord(
           new UUID(from.getLong(), from.getLong()),
           Kind.values()[from.get()],
           from.getLong(),
-          text(from),
+          readString(from),
           from.getLong(),
           from.getLong(),
-          new Claim(from.getLong(), text(from)),
+          new Claim(from.getLong(), readString(from)),
           Arrays.copyOfRange(from.array(), from.position(), from.limit()));
     } catch (RuntimeException e) {
       throw new LogException(
@@ -90,7 +90,7 @@ record LogRecord(
     }
   }
 
-  private static String text(ByteBuffer from) {
+  private static String readString(ByteBuffer from) {
     byte[] bytes = new byte[from.getChar()];
     from.get(bytes);
     return new String(bytes, UTF_8);

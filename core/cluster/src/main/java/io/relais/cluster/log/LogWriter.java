@@ -36,7 +36,7 @@ final class LogWriter implements AutoCloseable {
   private byte @Nullable [] written; // the last confirmed entry, unless the server has lost it
   private @Nullable LogRecord confirmed; // the last confirmed record
   private long confirmedEntry = -1; // the stamp of the last confirmed entry
-  private long cameBack = -1; // the stamp of the last record that was read back
+  private long readBack = -1; // the stamp of the last record that was read back
   private @Nullable IOException failure;
 
   // Used only by the writer thread.
@@ -72,11 +72,11 @@ final class LogWriter implements AutoCloseable {
 
   /// Called when one of this node's records has been read back. If that record is newer than the
   /// last confirmed entry, and the entry has not been read back, the server has lost the entry.
-  synchronized void onCameBack(long stamp) {
-    if (cameBack < confirmedEntry && confirmedEntry < stamp) {
+  synchronized void onReadBack(long stamp) {
+    if (readBack < confirmedEntry && confirmedEntry < stamp) {
       written = null;
     }
-    cameBack = stamp;
+    readBack = stamp;
   }
 
   private void run() {

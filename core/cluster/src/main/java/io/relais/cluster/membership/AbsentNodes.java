@@ -32,14 +32,14 @@ public final class AbsentNodes {
   private final State state;
   private final ReplicatedLog log;
   private final @Nullable KnownMembers members; // if null, no node is ever removed
-  private final Interval looks;
-  private final ArrayDeque<Command> left = new ArrayDeque<>(); // still to be sent
+  private final Interval checks;
+  private final ArrayDeque<Command> pendingCommands = new ArrayDeque<>(); // still to be sent
   private boolean mayHaveUnknownOwners = true; // finding them reads every session
 
   public AbsentNodes(
       String node, State state, ReplicatedLog log, @Nullable KnownMembers members, Clock clock) {
-    this.looks = new Interval(clock, CHECK_INTERVAL);
-    looks.endAfter(CHECK_INTERVAL);
+    this.checks = new Interval(clock, CHECK_INTERVAL);
+    checks.endAfter(CHECK_INTERVAL);
     this.node = node;
     this.state = state;
     this.log = log;
@@ -54,10 +54,10 @@ public final class AbsentNodes {
 
   /// @return the commands to send now, if any
   public List<Command> poll() {
-    if (!left.isEmpty()) {
-      return List.of(left.remove());
+    if (!pendingCommands.isEmpty()) {
+      return List.of(pendingCommands.remove());
     }
-    if (!looks.tryStart()) {
+    if (!checks.tryStart()) {
       return List.of();
     }
     for (String silent : log.silent(SILENCE_MAX)) {
@@ -92,8 +92,8 @@ public final class AbsentNodes {
   /// @param before the sessions of all incarnations below this number are released
   private List<Command> release(String absent, long before, List<String> clients) {
     long next = state.incarnation(absent) + 1;
-    left.addAll(disown(absent, before, clients));
-    return List.of(new Command.NodeUp(absent, next), left.remove());
+    pendingCommands.addAll(disown(absent, before, clients));
+    return List.of(new Command.NodeUp(absent, next), pendingCommands.remove());
   }
 
   /// Returns the commands that release the given sessions. Each command is small enough for a log

@@ -20,7 +20,7 @@ public final class ClusterAddresses {
   private final ClusterSettings settings;
   private final Map<String, InetSocketAddress> found = new HashMap<>(); // keyed by member name
   private Roster roster;
-  private Consumer<Map<String, InetSocketAddress>> follower = unused -> {};
+  private Consumer<Map<String, InetSocketAddress>> listener = unused -> {};
   private volatile Map<String, InetSocketAddress> all = Map.of();
 
   public ClusterAddresses(ClusterSettings settings, Roster first) {
@@ -34,8 +34,8 @@ public final class ClusterAddresses {
   }
 
   /// Sets the listener that receives the addresses now, and after each change.
-  public synchronized void followBy(Consumer<Map<String, InetSocketAddress>> next) {
-    follower = next;
+  public synchronized void setListener(Consumer<Map<String, InetSocketAddress>> next) {
+    listener = next;
     publish();
   }
 
@@ -58,6 +58,6 @@ public final class ClusterAddresses {
     now.replaceAll(found::getOrDefault);
     now.replace(settings.node(), settings.address());
     all = Map.copyOf(now);
-    follower.accept(all);
+    listener.accept(all);
   }
 }

@@ -38,7 +38,7 @@ public final class KnownMembers {
   private final Consumer<Throwable> failed;
   private volatile boolean isRemoved;
   private volatile @Nullable Membership membership; // null until this node has a cluster
-  private Consumer<Roster> follower = unused -> {};
+  private Consumer<Roster> listener = unused -> {};
 
   /// @throws IOException if the data directory does not match the configuration
   public KnownMembers(
@@ -57,8 +57,8 @@ public final class KnownMembers {
   }
 
   /// Sets the listener that receives the roster now, and after each change.
-  public synchronized void followBy(Consumer<Roster> next) {
-    follower = next;
+  public synchronized void setListener(Consumer<Roster> next) {
+    listener = next;
     next.accept(roster());
   }
 
@@ -79,13 +79,13 @@ public final class KnownMembers {
 
   public synchronized void forget() {
     membership = null;
-    follower.accept(roster());
+    listener.accept(roster());
   }
 
   public synchronized void set(Membership next) throws IOException {
     storage.write(next);
     membership = next;
-    follower.accept(next.roster());
+    listener.accept(next.roster());
   }
 
   /// Persists the node's new membership phase, unless the node was removed.

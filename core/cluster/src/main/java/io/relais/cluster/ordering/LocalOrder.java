@@ -33,7 +33,7 @@ public final class LocalOrder implements Order {
 
   private static final long IDLE_MILLIS_MAX = 1_000;
 
-  private final NodeState own;
+  private final NodeState nodeState;
   private final State state;
   private final Requests requests;
   private final long incarnation;
@@ -51,7 +51,7 @@ public final class LocalOrder implements Order {
   public LocalOrder(String node, NodeState nodeState, Requests requests, long reserveBytes) {
     long opening = nodeState.clock.nanos();
     nodeState.resumeTime(0);
-    this.own = nodeState;
+    this.nodeState = nodeState;
     this.state = nodeState.state;
     this.requests = requests;
     this.syncSchedule = nodeState.syncSchedule;
@@ -82,11 +82,11 @@ public final class LocalOrder implements Order {
   @Override
   public void begin(StoreLimits limits) {
     apply(new Command.SetLimits(limits));
-    state.commit(own.clock.millis());
+    state.commit(nodeState.clock.millis());
   }
 
   private void apply(Command command) {
-    state.apply(command, own.logTimeMillis());
+    state.apply(command, nodeState.logTimeMillis());
   }
 
   /// Releases all sessions that have an owner. On a single node, they all belonged to an earlier
@@ -98,7 +98,7 @@ public final class LocalOrder implements Order {
       if (!other.equals(node)) {
         ended += disown(other, Long.MAX_VALUE);
         apply(new Command.NodeGone(other));
-        state.commit(own.clock.millis());
+        state.commit(nodeState.clock.millis());
       }
     }
     if (ended > 0) {
@@ -111,7 +111,7 @@ public final class LocalOrder implements Order {
     for (int from = 0; from < clients.size(); from += Command.DISOWNED_MAX) {
       int to = Math.min(clients.size(), from + Command.DISOWNED_MAX);
       apply(new Command.Disown(owner, before, List.copyOf(clients.subList(from, to))));
-      state.commit(own.clock.millis());
+      state.commit(nodeState.clock.millis());
     }
     return clients.size();
   }
@@ -133,8 +133,8 @@ public final class LocalOrder implements Order {
   ///
   /// @return false if there was nothing to do
   boolean step(boolean isClosing) {
-    requests.answerDeferred(state);
-    long now = own.logTimeMillis();
+    requests.respondToDeferred(state);
+    long now = nodeState.logTimeMillis();
     boolean lingers = !isClosing && syncSchedule.isLingering(now);
     requests.setPolling(lingers);
     if (Requests.areOnlyAcknowledgements(batch)) {
@@ -163,13 +163,13 @@ public final class LocalOrder implements Order {
   long pauseNanos() {
     long dueMillis = Math.min(state.nextDueMillis(), syncSchedule.wakeMillis());
     return TimeUnit.MILLISECONDS.toNanos(
-        Math.clamp(dueMillis - own.logTimeMillis(), 1, IDLE_MILLIS_MAX));
+        Math.clamp(dueMillis - nodeState.logTimeMillis(), 1, IDLE_MILLIS_MAX));
   }
 
   private void sync(long now) {
-    own.commit();
+    nodeState.commit();
     syncSchedule.onSync(now);
-    requests.answer(unsynced);
+    requests.respond(unsynced);
   }
 
   private static boolean canWaitForInterval(Request request) {
@@ -181,8 +181,8 @@ public final class LocalOrder implements Order {
   /// the next batch.
   private void apply(long now) {
     long before = state.position();
-    state.beginBatch(own.clock.millis());
-    boolean awaited = own.applyWhatIsDue(now);
+    state.beginBatch(nodeState.clock.millis());
+    boolean awaited = nodeState.applyWhatIsDue(now);
     List<Request> applied = new ArrayList<>(batch.size());
     // doubled, so that due messages leave room for requests
     while (!batch.isEmpty() && state.publishedBytes() <= 2 * BATCH_BYTES) {
@@ -208,13 +208,13 @@ public final class LocalOrder implements Order {
     if (syncs) {
       sync(now);
     } else if (hasChanged) {
-      state.commitLater(own.clock.millis());
+      state.commitLater(nodeState.clock.millis());
     }
     if (awaited && state.sizes().queuedMessages() > 0) {
-      syncSchedule.beginLinger(own.logTimeMillis());
+      syncSchedule.beginLinger(nodeState.logTimeMillis());
       requests.setPolling(true);
     }
-    requests.ask(applied, state);
+    requests.evaluate(applied, state);
     for (Request request : applied) {
       if (syncs || request instanceof Read<?> || canWaitForInterval(request)) {
         answers.add(request);
@@ -225,9 +225,9 @@ public final class LocalOrder implements Order {
     }
     // Flush the effects before sending responses. If a client publishes again after an
     // acknowledgement, its new message then comes after these effects.
-    own.effects.flush();
+    nodeState.effects.flush();
     requests.onApplied(applied);
-    requests.answer(answers);
+    requests.respond(answers);
   }
 
   @Override

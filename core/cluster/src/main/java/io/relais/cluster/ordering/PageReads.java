@@ -54,7 +54,7 @@ public final class PageReads {
     List<Request> done = new ArrayList<>();
     while (!deferred.isEmpty() && hasRoom()) {
       Read<?> read = deferred.remove();
-      read.ask(state);
+      read.evaluate(state);
       done.add(read);
     }
     hasDeferred = !deferred.isEmpty();

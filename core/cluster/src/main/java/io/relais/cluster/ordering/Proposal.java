@@ -30,16 +30,16 @@ final class Proposal {
 
   final long sequence;
   final List<Request> requests;
-  final long madeNanos;
+  final long createdNanos;
   private final Clock clock;
   private final byte[] bytes;
   private Attempt attempt = new Attempt(null, 0);
-  private volatile long againAtNanos;
+  private volatile long resendAtNanos;
   private volatile boolean isSending;
 
   Proposal(long sequence, byte[] bytes, List<Request> requests, Clock clock) {
     this.clock = clock;
-    this.madeNanos = clock.nanos();
+    this.createdNanos = clock.nanos();
     this.sequence = sequence;
     this.bytes = bytes;
     this.requests = requests;
@@ -50,7 +50,7 @@ final class Proposal {
   boolean offer(ReplicatedLog log, PeerView peers) {
     String leader = log.leader();
     attempt = new Attempt(leader, log.term());
-    againAtNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS_MIN);
+    resendAtNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS_MIN);
     return leader != null && peers.offerEntry(leader, bytes);
   }
 
@@ -63,7 +63,7 @@ final class Proposal {
           try {
             receipt = log.propose(bytes);
           } finally {
-            againAtNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(timeout(receipt));
+            resendAtNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(timeout(receipt));
             isSending = false;
           }
         });
@@ -78,7 +78,7 @@ final class Proposal {
   }
 
   long waitedMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - madeNanos);
+    return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - createdNanos);
   }
 
   /// Returns the former leader to which the entry is still being sent although another node now
@@ -94,7 +94,7 @@ final class Proposal {
       return false;
     }
     String leader = log.leader();
-    return clock.nanos() - againAtNanos > 0
+    return clock.nanos() - resendAtNanos > 0
         || leader != null
             && (!Objects.equals(leader, attempt.leader) || log.term() != attempt.term);
   }

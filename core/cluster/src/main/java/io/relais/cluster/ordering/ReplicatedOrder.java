@@ -75,11 +75,11 @@ public final class ReplicatedOrder implements Order {
 
   /// The applier's polling interval while commands of this node are waiting, or are in flight and
   /// may have to be resent.
-  private static final long SENT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long IN_FLIGHT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /// The applier's polling interval while this node may soon have to send an entry without
   /// commands.
-  private static final long DUE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long DUE_SOON_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private static final long IDLE_MILLIS = 500;
 
@@ -111,7 +111,7 @@ public final class ReplicatedOrder implements Order {
   private final Clock clock;
   private final String node;
   private final EntryApplier entries;
-  private final NodeState own;
+  private final NodeState nodeState;
   private final State state;
   private final Requests requests;
   private final ReplicatedLog log;
@@ -143,7 +143,7 @@ public final class ReplicatedOrder implements Order {
   private boolean joined;
   private volatile boolean hasTime; // until true, this node's entries must not advance the log time
   private @Nullable Iterator<Command.Disown> toDisown; // used while joining; null until known
-  private long madeNanos; // when this node created its last entry
+  private long lastEntryNanos; // when this node created its last entry
   private long sequence;
   private final LeaderLoss leaderLoss = new LeaderLoss();
   private @Nullable String leader; // the leader at the last check
@@ -188,16 +188,16 @@ public final class ReplicatedOrder implements Order {
     this.random = random;
     this.node = node;
     this.entries = entries;
-    this.own = entries.own;
-    this.clock = own.clock;
-    this.madeNanos = clock.nanos();
-    this.state = own.state;
+    this.nodeState = entries.nodeState;
+    this.clock = nodeState.clock;
+    this.lastEntryNanos = clock.nanos();
+    this.state = nodeState.state;
     this.requests = requests;
     this.checkpoints = checkpoints;
     this.peers = peers;
     this.members = members;
-    this.space = new DiskSpace(own.tables, reserveBytes);
-    this.reclaimer = new SpaceReclaimer(own.tables, state);
+    this.space = new DiskSpace(nodeState.tables, reserveBytes);
+    this.reclaimer = new SpaceReclaimer(nodeState.tables, state);
     this.check = new ReplicaCheck(node, this::voters, clock);
     this.slow = new SlowNodes(() -> peers == null ? List.of() : peers.present().values());
     this.incarnation = nextIncarnation();
@@ -258,7 +258,7 @@ public final class ReplicatedOrder implements Order {
   public boolean join() throws InterruptedException {
     boolean hasJoined = false;
     while (!hasJoined && !mustReopen()) {
-      hasJoined = joinStep(SENT_NANOS);
+      hasJoined = joinStep(IN_FLIGHT_POLL_NANOS);
     }
     return hasJoined;
   }
@@ -279,7 +279,7 @@ public final class ReplicatedOrder implements Order {
     if (next != null) {
       apply(next);
     }
-    space.poll(own.logTimeMillis());
+    space.poll(nodeState.logTimeMillis());
     sendAgainIfLost();
     cancelEntryToFormerLeader();
     if (checkpoints != null) {
@@ -303,7 +303,7 @@ public final class ReplicatedOrder implements Order {
       return;
     }
     if (!hasTime) {
-      own.resumeTime(reportedTimeMillis());
+      nodeState.resumeTime(reportedTimeMillis());
       hasTime = true;
       // Nodes of version 1.2 or older conclude from the first entry that this node's clock is far
       // ahead, and would not count a downtime (see SystemClocks). This empty entry corrects that.
@@ -345,7 +345,7 @@ public final class ReplicatedOrder implements Order {
 
   /// Returns the log time, or 0 if this node has not caught up yet. May be called from any thread.
   public long knownTimeMillis() {
-    return hasTime ? own.logTimeMillis() : 0;
+    return hasTime ? nodeState.logTimeMillis() : 0;
   }
 
   @Override
@@ -378,7 +378,7 @@ public final class ReplicatedOrder implements Order {
     long closingNanos = clock.nanos();
     while (clock.nanos() - closingNanos < CLOSE_NANOS) {
       if (!step(true)) {
-        if (sent == null || isLeftAlone()) {
+        if (sent == null || isWaitingFutile()) {
           return;
         }
         requests.await(pauseNanos());
@@ -407,28 +407,28 @@ public final class ReplicatedOrder implements Order {
     }
     // Housekeeping must also run during a constant stream of entries from other nodes.
     runHousekeeping();
-    boolean hasRead = requests.answerDeferred(state);
+    boolean hasRead = requests.respondToDeferred(state);
     // Handle absent nodes first, because this node may always have commands to send.
     boolean isBusy =
-        !isClosing && giveUpAbsentNodes() || sendGathered(isClosing) || sendAgainIfLost();
+        !isClosing && releaseAbsentNodes() || sendGathered(isClosing) || sendAgainIfLost();
     return next != null || hasRead || isBusy;
   }
 
   /// Returns the time until the next step, unless an entry or a request arrives earlier.
   public long pauseNanos() {
     if (sent != null || !gathered.isEmpty()) {
-      return SENT_NANOS;
+      return IN_FLIGHT_POLL_NANOS;
     }
     boolean isDueSoon =
         leader == null
-            || state.nextDueMillis() <= own.logTimeMillis() + IDLE_MILLIS
+            || state.nextDueMillis() <= nodeState.logTimeMillis() + IDLE_MILLIS
             || state.awaitsBatchOf(node)
             || check.owesReport();
-    return isDueSoon ? DUE_NANOS : TimeUnit.MILLISECONDS.toNanos(IDLE_MILLIS);
+    return isDueSoon ? DUE_SOON_POLL_NANOS : TimeUnit.MILLISECONDS.toNanos(IDLE_MILLIS);
   }
 
   /// Whether it is useless to wait for the log, for example because all nodes stop together.
-  private boolean isLeftAlone() {
+  private boolean isWaitingFutile() {
     return members != null
         && peers != null
         && (members.isRemoved()
@@ -454,7 +454,7 @@ public final class ReplicatedOrder implements Order {
 
   /// Runs the periodic tasks.
   private void runHousekeeping() {
-    space.poll(own.logTimeMillis());
+    space.poll(nodeState.logTimeMillis());
     slow.poll(clock.nanos());
     reportLeader();
     cancelEntryToFormerLeader();
@@ -478,7 +478,7 @@ public final class ReplicatedOrder implements Order {
   private void reportLeader() {
     String now = log.leader();
     if (now != null && !now.equals(leader)) {
-      own.replication.onLeader(now);
+      nodeState.replication.onLeader(now);
       LOG.info("{} leads the cluster", now.equals(node) ? "This node" : now);
     }
     leader = now;
@@ -497,7 +497,7 @@ public final class ReplicatedOrder implements Order {
   }
 
   private void keepCheckpoints() {
-    boolean hasShrunk = reclaimer.poll(own.logTimeMillis());
+    boolean hasShrunk = reclaimer.poll(nodeState.logTimeMillis());
     if (checkpoints != null) {
       if (hasShrunk) {
         checkpoints.renewAll();
@@ -509,7 +509,7 @@ public final class ReplicatedOrder implements Order {
     }
   }
 
-  private boolean giveUpAbsentNodes() {
+  private boolean releaseAbsentNodes() {
     List<Command> commands = sent == null ? absent.poll() : List.of();
     if (!commands.isEmpty()) {
       send(commands);
@@ -533,7 +533,7 @@ public final class ReplicatedOrder implements Order {
       return hasRead;
     }
     if (gathered.isEmpty()) {
-      return hasRead || sendBecauseOfTime() || sendOwedReport();
+      return hasRead || sendIfWorkIsDue() || sendOwedReport();
     }
     boolean isAwaited = now || clock.nanos() - gatheredNanos >= LINGER_NANOS;
     boolean needsEntry = false;
@@ -544,11 +544,11 @@ public final class ReplicatedOrder implements Order {
     if (!needsEntry) { // only reads
       List<Request> reads = new ArrayList<>(gathered);
       gathered.clear();
-      answer(reads);
+      serveReads(reads);
       return true;
     }
     if (isAwaited && (now || !holdsBack())) {
-      sendSome();
+      sendNextEntry();
       return true;
     }
     return hasRead;
@@ -557,7 +557,7 @@ public final class ReplicatedOrder implements Order {
   /// Whether messages are being delayed because of a slow node. The lanes then fill up, and the
   /// loops stop reading from publishers.
   private boolean holdsBack() {
-    return slow.holdsBack(clock.nanos() - madeNanos)
+    return slow.holdsBack(clock.nanos() - lastEntryNanos)
         && gathered.stream()
             .anyMatch(
                 request ->
@@ -587,18 +587,18 @@ public final class ReplicatedOrder implements Order {
     if (pages.isEmpty()) {
       return false;
     }
-    answer(pages);
+    serveReads(pages);
     return true;
   }
 
-  private void answer(List<Request> reads) {
-    requests.ask(reads, state);
+  private void serveReads(List<Request> reads) {
+    requests.evaluate(reads, state);
     requests.onApplied(reads);
-    requests.answer(reads);
+    requests.respond(reads);
   }
 
   /// Sends one entry of limited size. The remaining commands wait for the next entry.
-  private void sendSome() {
+  private void sendNextEntry() {
     ByteWriter entry = beginEntry();
     List<Request> included = new ArrayList<>(gathered.size());
     boolean isFullElsewhere = isDiskFullElsewhere();
@@ -632,11 +632,11 @@ public final class ReplicatedOrder implements Order {
 
   /// On the leader, sends an entry without commands if timed work is due and no node is sending
   /// entries. The entry's log time makes all nodes perform that work.
-  private boolean sendBecauseOfTime() {
+  private boolean sendIfWorkIsDue() {
     boolean isTime =
         state.hasGarbage()
-            || state.nextDueMillis() <= own.logTimeMillis()
-            || isExternal && own.logTimeMillis() - state.logTimeMillis() > QUIET_MILLIS_MAX;
+            || state.nextDueMillis() <= nodeState.logTimeMillis()
+            || isExternal && nodeState.logTimeMillis() - state.logTimeMillis() > QUIET_MILLIS_MAX;
     if (!isTime || !node.equals(log.leader())) {
       return false;
     }
@@ -648,7 +648,7 @@ public final class ReplicatedOrder implements Order {
   /// which of two diverged replicas it agrees with, and must show that it was still alive after a
   /// message was published to a will's topic. A new checkpoint also needs a new entry.
   private boolean sendOwedReport() {
-    long quietNanos = clock.nanos() - madeNanos;
+    long quietNanos = clock.nanos() - lastEntryNanos;
     boolean isDue =
         (check.owesReport() || checkpoints != null && checkpoints.needsEntry())
                 && quietNanos > SECOND_NANOS
@@ -667,11 +667,11 @@ public final class ReplicatedOrder implements Order {
 
   private ByteWriter beginEntry() {
     sequence++;
-    madeNanos = clock.nanos();
+    lastEntryNanos = clock.nanos();
     return LogEntry.begin(
         members == null ? ClusterFormats.OWN.newest() : members.roster().format(),
         new Command.BeginBatch(node, incarnation, sequence),
-        hasTime ? own.logTimeMillis() : state.logTimeMillis(),
+        hasTime ? nodeState.logTimeMillis() : state.logTimeMillis(),
         clock.millis(),
         check.nextReport());
   }
@@ -713,8 +713,8 @@ public final class ReplicatedOrder implements Order {
     if (checkpoints != null) {
       checkpoints.onApplied(next.size);
     }
-    own.effects.flush();
-    own.effects.applied(state.position());
+    nodeState.effects.flush();
+    nodeState.effects.applied(state.position());
     room.release(permits(next));
     if (waiting == null || !isOwn) {
       return;
@@ -722,11 +722,11 @@ public final class ReplicatedOrder implements Order {
     if (isRepeated) {
       beginAgain(waiting);
     } else {
-      own.replication.onApplied(clock.nanos() - waiting.madeNanos);
-      requests.ask(waiting.requests, state);
+      nodeState.replication.onApplied(clock.nanos() - waiting.createdNanos);
+      requests.evaluate(waiting.requests, state);
       sent = null;
       requests.onApplied(waiting.requests);
-      requests.answer(new ArrayList<>(waiting.requests));
+      requests.respond(new ArrayList<>(waiting.requests));
     }
   }
 
@@ -810,7 +810,7 @@ public final class ReplicatedOrder implements Order {
     }
     List<Served> served = append.served();
     if (!isOwn) {
-      own.effects.publishedElsewhere(
+      nodeState.effects.publishedElsewhere(
           state.position(),
           append.message(),
           served.stream().filter(choice -> choice.node().equals(node)).map(Served::group).toList(),
@@ -818,7 +818,7 @@ public final class ReplicatedOrder implements Order {
               !queued.contains(group)
                   && served.stream().noneMatch(choice -> choice.group().equals(group)));
     } else if (!served.isEmpty()) {
-      own.effects.entrusted(state.position(), append.message(), served);
+      nodeState.effects.entrusted(state.position(), append.message(), served);
     }
   }
 

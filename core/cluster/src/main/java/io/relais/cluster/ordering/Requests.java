@@ -42,14 +42,14 @@ public final class Requests {
   private final AtomicInteger waiting = new AtomicInteger();
   private final AtomicLong waitingBytes = new AtomicLong();
   private final AtomicLong offeredBytes = new AtomicLong();
-  private final List<LoopLane> answered = new ArrayList<>(); // used only by the applier
+  private final List<LoopLane> lanesWithResponses = new ArrayList<>(); // used only by the applier
   private final PageReads pages = new PageReads(this::wake);
   private volatile @Nullable Thread applier;
   private volatile boolean isWoken; // waiting for a lock can consume the permit of `unpark`
   private volatile boolean isPolling;
 
   /// Sets the thread to wake when requests arrive.
-  public void arriveAt(Thread thread) {
+  public void setApplier(Thread thread) {
     applier = thread;
   }
 
@@ -113,13 +113,13 @@ public final class Requests {
     }
   }
 
-  /// Runs the reads among the requests, unless they must wait for [#answerDeferred].
-  void ask(Iterable<Request> requests, State state) {
+  /// Runs the reads among the requests, unless they must wait for [#respondToDeferred].
+  void evaluate(Iterable<Request> requests, State state) {
     for (Request request : requests) {
       if (request instanceof Read<?> read) {
         request.isDeferred = read.size != null && pages.defers(read);
         if (!request.isDeferred) {
-          read.ask(state);
+          read.evaluate(state);
         }
       }
     }
@@ -129,13 +129,13 @@ public final class Requests {
   /// after all earlier effects and responses have been sent.
   ///
   /// @return whether any read could continue
-  boolean answerDeferred(State state) {
+  boolean respondToDeferred(State state) {
     List<Request> done = pages.readDeferred(state);
     if (done.isEmpty()) {
       return false;
     }
     done.forEach(request -> request.isDeferred = false);
-    answer(done);
+    respond(done);
     return true;
   }
 
@@ -164,34 +164,34 @@ public final class Requests {
 
   /// Sends the requests back to their loops with their responses, in one task per loop. Clears the
   /// list.
-  void answer(List<Request> all) {
+  void respond(List<Request> all) {
     for (Request request : all) {
       if (request.isDeferred) {
         continue;
       }
-      if (request.lane.answers == null) {
-        request.lane.answers = new ArrayList<>();
-        answered.add(request.lane);
+      if (request.lane.responses == null) {
+        request.lane.responses = new ArrayList<>();
+        lanesWithResponses.add(request.lane);
       }
-      request.lane.answers.add(request);
+      request.lane.responses.add(request);
     }
     all.clear();
-    for (LoopLane lane : answered) {
-      List<Request> ofLane = lane.answers == null ? List.of() : lane.answers;
-      lane.answers = null;
+    for (LoopLane lane : lanesWithResponses) {
+      List<Request> ofLane = lane.responses == null ? List.of() : lane.responses;
+      lane.responses = null;
       try {
-        lane.loop.execute(() -> answerEach(ofLane));
+        lane.loop.execute(() -> respondToEach(ofLane));
       } catch (RejectedExecutionException e) {
         LOG.debug("An event loop stopped before {} responses reached it", ofLane.size());
       }
     }
-    answered.clear();
+    lanesWithResponses.clear();
   }
 
-  private void answerEach(List<Request> requests) {
+  private void respondToEach(List<Request> requests) {
     for (Request request : requests) {
       try {
-        request.answer();
+        request.respond();
       } catch (RuntimeException e) { // must not hold up the later responses
         LOG.error("A response from the store was lost because of an internal error", e);
       } finally {
@@ -232,7 +232,7 @@ public final class Requests {
     }
 
     /// Passes the response to the listener. Runs on the loop.
-    abstract void answer();
+    abstract void respond();
 
     /// Returns the approximate size of this request's message in memory.
     int bytes() {
@@ -290,7 +290,7 @@ public final class Requests {
     }
 
     @Override
-    void answer() {
+    void respond() {
       listener.accept(outcome);
     }
 
@@ -316,7 +316,7 @@ public final class Requests {
   /// A query of the state. It runs after the commands of its batch, so it sees everything that was
   /// submitted earlier. In a cluster, an immediate read does not wait for these commands.
   static final class Read<T> extends Request {
-    private final Function<? super State, T> question;
+    private final Function<? super State, T> query;
     private final Consumer<T> listener;
     final boolean isImmediate;
     private boolean needsSync;
@@ -331,13 +331,13 @@ public final class Requests {
         Consumer<T> listener) {
       super(lane);
       this.isImmediate = isImmediate;
-      this.question = query;
+      this.query = query;
       this.listener = listener;
     }
 
     /// Runs on the applier's thread.
-    void ask(State state) {
-      T answer = question.apply(state);
+    void evaluate(State state) {
+      T answer = query.apply(state);
       found = answer;
       if (size != null) {
         chargePage(size.applyAsLong(answer));
@@ -350,7 +350,7 @@ public final class Requests {
     }
 
     @Override
-    void answer() {
+    void respond() {
       listener.accept(found);
     }
   }
@@ -376,7 +376,7 @@ public final class Requests {
     private List<Request> gathered = new ArrayList<>(); // requests of this turn; owned by the loop
     private long offeredInTurn; // bytes; owned by the loop
     private long submittedInTurn; // bytes; owned by the loop
-    private @Nullable List<Request> answers; // responses of this batch; owned by the applier
+    private @Nullable List<Request> responses; // responses of this batch; owned by the applier
 
     LoopLane(Executor loop) {
       this.loop = loop;

@@ -104,7 +104,7 @@ public final class AddressClaims {
   /// Records another node's response to this node's claim.
   ///
   /// @param response the result of [#judge] on the other node
-  public void onAnswer(String other, String response) {
+  public void onResponse(String other, String response) {
     if (response.isEmpty()) {
       acceptedBy.add(other);
     } else {

@@ -121,7 +121,7 @@ final class EntryLinks {
     link.socket.setSoTimeout(0); // no timeout, because the sender may be idle
     while (true) {
       if (isAnswered) {
-        answer(link, log.test(readInParts(link)) ? TAKEN : REFUSED);
+        respond(link, log.test(readInParts(link)) ? TAKEN : REFUSED);
       } else {
         var unused = log.test(link.read(ENTRY_BYTES_MAX));
       }
@@ -131,10 +131,10 @@ final class EntryLinks {
   /// Reads an entry, and sends progress signals while doing so, because much of the entry can still
   /// be in transit after the sender has written all of it.
   private static byte[] readInParts(Link link) throws IOException {
-    return link.readFully(link.readLength(ENTRY_BYTES_MAX), () -> answer(link, READING));
+    return link.readFully(link.readLength(ENTRY_BYTES_MAX), () -> respond(link, READING));
   }
 
-  private static void answer(Link link, int response) throws IOException {
+  private static void respond(Link link, int response) throws IOException {
     link.out.writeByte(response);
     link.out.flush();
   }

@@ -27,20 +27,20 @@ final class LinkBus implements Bus {
   private static final long WAITING_BYTES_MAX = 16 << 20;
   private static final long BEHIND_BYTES_MAX = 64 << 20;
   private static final int FRAME_BYTES_MAX = 64 << 20;
-  private static final long SIGN_OF_LIFE_MILLIS = 1_000;
+  private static final long HEARTBEAT_MILLIS = 1_000;
   private static final int SILENCE_MILLIS = 5_000;
-  private static final long DIALS_EACH_MILLIS = 250;
-  private static final byte[] SIGN_OF_LIFE = {};
+  private static final long DIAL_INTERVAL_MILLIS = 250;
+  private static final byte[] HEARTBEAT = {};
 
   /// The link state for one other node, which has at most one link at a time.
-  private static final class Other {
+  private static final class RemoteNode {
     final ReentrantLock inUse = new ReentrantLock();
-    volatile @Nullable Waiting open;
+    volatile @Nullable SendQueue open;
     boolean isDialed; // guarded by the LinkBus monitor
   }
 
   /// The frames that are queued for a link.
-  private static final class Waiting {
+  private static final class SendQueue {
     final Link link;
     final LinkedBlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
     final AtomicLong bytes = new AtomicLong();
@@ -51,7 +51,7 @@ final class LinkBus implements Bus {
     /// open a link.
     volatile long bytesMax = Long.MAX_VALUE;
 
-    Waiting(Link link) {
+    SendQueue(Link link) {
       this.link = link;
     }
   }
@@ -68,34 +68,34 @@ final class LinkBus implements Bus {
     byte[] ask(String node, byte[] request) throws IOException;
   }
 
-  private final String own;
+  private final String localNode;
   private final Dialer dialer;
   // Former members stay in the map, so that two links for the same name never overlap.
-  private final Map<String, Other> others = new ConcurrentHashMap<>();
+  private final Map<String, RemoteNode> others = new ConcurrentHashMap<>();
   private volatile Set<String> nodes = Set.of();
   private volatile @Nullable Receiver receiver;
-  private volatile UnaryOperator<byte[]> answers = request -> new byte[0];
+  private volatile UnaryOperator<byte[]> requestHandler = request -> new byte[0];
   private volatile boolean closed;
 
   LinkBus(String localNode, Dialer dialer) {
-    this.own = localNode;
+    this.localNode = localNode;
     this.dialer = dialer;
   }
 
   /// Opens links to new members, and closes the links to former members.
   synchronized void setNodes(Set<String> all) {
     Set<String> now = new TreeSet<>(all);
-    now.remove(own);
-    now.forEach(node -> others.putIfAbsent(node, new Other()));
+    now.remove(localNode);
+    now.forEach(node -> others.putIfAbsent(node, new RemoteNode()));
     nodes = Collections.unmodifiableSet(now);
     others.forEach(
         (node, other) -> {
-          Waiting open = other.open;
+          SendQueue open = other.open;
           if (!now.contains(node)) {
             if (open != null) {
               close(open.link);
             }
-          } else if (receiver != null && own.compareTo(node) < 0 && !other.isDialed) {
+          } else if (receiver != null && localNode.compareTo(node) < 0 && !other.isDialed) {
             other.isDialed = true;
             Threads.light().name("relais-bus-" + node).start(() -> dial(node, other));
           }
@@ -114,17 +114,17 @@ final class LinkBus implements Bus {
   }
 
   boolean isGreetedBy(String node) {
-    Other other = others.get(node);
-    Waiting open = other == null ? null : other.open;
+    RemoteNode other = others.get(node);
+    SendQueue open = other == null ? null : other.open;
     return open != null && open.greeted;
   }
 
-  private synchronized boolean keepsDialing(String node, Other other) {
+  private synchronized boolean keepsDialing(String node, RemoteNode other) {
     other.isDialed = !closed && nodes.contains(node);
     return other.isDialed;
   }
 
-  private void dial(String node, Other other) {
+  private void dial(String node, RemoteNode other) {
     while (keepsDialing(node, other)) {
       try {
         serve(node, dialer.dial(node));
@@ -132,7 +132,7 @@ final class LinkBus implements Bus {
         LOG.debug("No link to {}: {}", node, e.toString());
       }
       try {
-        TimeUnit.MILLISECONDS.sleep(DIALS_EACH_MILLIS);
+        TimeUnit.MILLISECONDS.sleep(DIAL_INTERVAL_MILLIS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return;
@@ -143,7 +143,7 @@ final class LinkBus implements Bus {
   /// Uses a connection until it breaks.
   void serve(String node, Link link) throws IOException {
     Receiver frameReceiver = receiver;
-    Other other = others.get(node);
+    RemoteNode other = others.get(node);
     if (frameReceiver == null || other == null) {
       link.socket.close();
       return;
@@ -151,7 +151,7 @@ final class LinkBus implements Bus {
     other.inUse.lock();
     try (link.socket) {
       link.socket.setSoTimeout(SILENCE_MILLIS);
-      var waiting = new Waiting(link);
+      var waiting = new SendQueue(link);
       other.open = waiting;
       if (closed || !nodes.contains(node)) {
         other.open = null;
@@ -162,7 +162,7 @@ final class LinkBus implements Bus {
       LOG.debug("The link to {} is open", node);
       try {
         frameReceiver.opened(node);
-        waiting.frames.add(SIGN_OF_LIFE); // the first heartbeat ends the initial frames
+        waiting.frames.add(HEARTBEAT); // the first heartbeat ends the initial frames
         waiting.bytesMax = waiting.bytes.get() + BEHIND_BYTES_MAX;
         Link.readPromptly("relais-bus-from-" + node, () -> read(node, waiting, frameReceiver));
       } catch (IOException e) {
@@ -182,7 +182,7 @@ final class LinkBus implements Bus {
     }
   }
 
-  private static void read(String node, Waiting waiting, Receiver frameReceiver)
+  private static void read(String node, SendQueue waiting, Receiver frameReceiver)
       throws IOException {
     while (true) {
       byte[] frame = waiting.link.read(FRAME_BYTES_MAX);
@@ -194,16 +194,16 @@ final class LinkBus implements Bus {
     }
   }
 
-  private static void write(Waiting waiting) {
+  private static void write(SendQueue waiting) {
     Link link = waiting.link;
     try (link.socket) {
       while (true) {
         byte[] frame = waiting.frames.poll();
         if (frame == null) {
           link.out.flush();
-          frame = waiting.frames.poll(SIGN_OF_LIFE_MILLIS, TimeUnit.MILLISECONDS);
+          frame = waiting.frames.poll(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
         }
-        byte[] next = frame == null ? SIGN_OF_LIFE : frame;
+        byte[] next = frame == null ? HEARTBEAT : frame;
         link.out.writeInt(next.length);
         link.out.write(next);
         waiting.bytes.addAndGet(-next.length);
@@ -217,8 +217,8 @@ final class LinkBus implements Bus {
 
   @Override
   public boolean send(String node, byte[] frame, boolean mayDrop) {
-    Other other = others.get(node);
-    Waiting waiting = other == null ? null : other.open;
+    RemoteNode other = others.get(node);
+    SendQueue waiting = other == null ? null : other.open;
     if (waiting == null || mayDrop && waiting.bytes.get() > WAITING_BYTES_MAX) {
       return false;
     }
@@ -249,18 +249,18 @@ final class LinkBus implements Bus {
 
   @Override
   public void answerBy(UnaryOperator<byte[]> handler) {
-    answers = handler;
+    requestHandler = handler;
   }
 
-  byte[] answer(byte[] request) {
-    return answers.apply(request);
+  byte[] handleRequest(byte[] request) {
+    return requestHandler.apply(request);
   }
 
   @Override
   public void close() {
     closed = true;
-    for (Other other : others.values()) {
-      Waiting open = other.open;
+    for (RemoteNode other : others.values()) {
+      SendQueue open = other.open;
       if (open != null) {
         close(open.link);
       }

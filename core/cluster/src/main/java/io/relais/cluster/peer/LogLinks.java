@@ -47,7 +47,7 @@ public interface LogLinks {
   Line open(String member) throws IOException;
 
   /// @param server the handler for incoming connections, or null to refuse them
-  void serveBy(@Nullable Server server);
+  void setServer(@Nullable Server server);
 
   /// Returns the members that run a version without these connections.
   Set<String> older();

@@ -25,7 +25,7 @@ import javax.security.auth.x500.X500Principal;
 /// @param trust provides the CA, which can also change at any time
 public record NodeTls(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {
   private static final String[] VERSIONS = {"TLSv1.3"};
-  private static final Comparator<X509Certificate> BY_END =
+  private static final Comparator<X509Certificate> BY_EXPIRY =
       Comparator.comparing(certificate -> certificate.getNotAfter().toInstant());
 
   /// Returns the certificate that expires first, among this node's certificate chain and its CA.
@@ -35,9 +35,9 @@ public record NodeTls(X509ExtendedKeyManager keys, X509ExtendedTrustManager trus
     // During a CA rotation, two CA certificates can have the same name.
     Stream.of(trust.getAcceptedIssuers())
         .filter(issuerCertificate -> issuerCertificate.getSubjectX500Principal().equals(issuer))
-        .max(BY_END)
+        .max(BY_EXPIRY)
         .ifPresent(chain::add);
-    return Collections.min(chain, BY_END);
+    return Collections.min(chain, BY_EXPIRY);
   }
 
   /// Wraps an open connection in TLS. The handshake takes place when the connection is first used.

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// Owner: any thread, but only one thread runs the rounds for each member.
 public final class PeerChecks {
   private static final Logger LOG = LoggerFactory.getLogger(PeerChecks.class);
-  private static final Duration WARNS_EACH = Duration.ofSeconds(30);
+  private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
 
   /// The requests that the checks need.
   public interface Network extends AddressClaims.Probe {
@@ -51,7 +51,7 @@ public final class PeerChecks {
   private final Clock clock;
   private final AddressClaims claims;
   private final Interval warnings;
-  private final Map<String, InetSocketAddress> otherAddresses = new ConcurrentHashMap<>();
+  private final Map<String, InetSocketAddress> fallbackAddresses = new ConcurrentHashMap<>();
   private final Map<String, InetAddress> ipAddresses = new ConcurrentHashMap<>();
   private final Map<String, Long> silentSinceNanos = new ConcurrentHashMap<>();
   private final Map<String, Presence> present = new ConcurrentHashMap<>();
@@ -68,7 +68,7 @@ public final class PeerChecks {
     this.resolver = resolver;
     this.clock = clock;
     this.claims = new AddressClaims(network, clock);
-    this.warnings = new Interval(clock, WARNS_EACH);
+    this.warnings = new Interval(clock, WARNING_INTERVAL);
   }
 
   /// @param members the addresses of all members, including this node
@@ -77,7 +77,7 @@ public final class PeerChecks {
       if (!members.containsKey(former)) {
         present.remove(former);
         silentSinceNanos.remove(former);
-        otherAddresses.remove(former);
+        fallbackAddresses.remove(former);
         ipAddresses.remove(former);
       }
     }
@@ -105,7 +105,7 @@ public final class PeerChecks {
 
   /// Adds an address to try whenever the member does not respond at its known address.
   public void addFallbackAddress(String member, InetSocketAddress address) {
-    otherAddresses.put(member, address);
+    fallbackAddresses.put(member, address);
     network.checkSoon(member);
   }
 
@@ -162,7 +162,7 @@ public final class PeerChecks {
   }
 
   private void tryFallbackAddress(String other) {
-    InetSocketAddress at = otherAddresses.get(other);
+    InetSocketAddress at = fallbackAddresses.get(other);
     InetSocketAddress known = addresses.get(other);
     if (at == null || known == null || at.equals(known)) {
       return;
@@ -172,7 +172,7 @@ public final class PeerChecks {
       if (presence.node().equals(other) && isSameCluster(presence)) {
         found.accept(other, at);
         // if other nodes refuse the move, the member keeps its old address
-        otherAddresses.put(other, known);
+        fallbackAddresses.put(other, known);
         network.onMoved(other);
         network.checkSoon(other);
       }
@@ -255,7 +255,7 @@ public final class PeerChecks {
     InetSocketAddress localAddress = address(node);
     if (AddressClaims.isNeededBy(other, node, localAddress)
         && Peers.Request.ADDRESS.ordinal() < other.requests()) {
-      claims.onAnswer(other.node(), network.claimAddress(other, localAddress));
+      claims.onResponse(other.node(), network.claimAddress(other, localAddress));
     }
   }
 
@@ -274,7 +274,7 @@ public final class PeerChecks {
     if (refusal.isEmpty()) {
       addFallbackAddress(other, claimed);
     } else {
-      otherAddresses.remove(other, claimed);
+      fallbackAddresses.remove(other, claimed);
     }
     return refusal;
   }

@@ -73,7 +73,7 @@ final class PeerLogLinks implements LogLinks {
   }
 
   @Override
-  public void serveBy(LogLinks.@Nullable Server next) {
+  public void setServer(LogLinks.@Nullable Server next) {
     server = next;
   }
 
@@ -86,7 +86,7 @@ final class PeerLogLinks implements LogLinks {
     return isPaused;
   }
 
-  void answer(String member, Link link) throws IOException {
+  void handleConnection(String member, Link link) throws IOException {
     LogLinks.Server currentServer = server;
     requireActive();
     if (currentServer != null) {

@@ -37,7 +37,7 @@ public interface PeerView {
   /// Requests a change from another node, and waits until it is done.
   ///
   /// @return the reason if the change was refused, otherwise an empty string
-  String ask(String other, Peers.Change change, String member) throws IOException;
+  String requestChange(String other, Peers.Change change, String member) throws IOException;
 
   /// Sends an entry, but only if that cannot block. A later call of [Peers#sendEntry] with the same
   /// entry returns the receipt.

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /// another node, or to start a link of the [Bus].
 ///
 /// Owner: any thread. Each incoming connection has a virtual thread, and each other node is checked
-/// by a dedicated thread. Limits: [#STRANGERS_MAX] connections that have not sent their request
+/// by a dedicated thread. Limits: [#UNIDENTIFIED_MAX] connections that have not sent their request
 /// type yet, and a few connections per node for each [Request]. A node that stops sending or
 /// reading in the middle of a request is disconnected, see [Link].
 public final class Peers implements PeerView, AutoCloseable {
@@ -43,20 +43,20 @@ public final class Peers implements PeerView, AutoCloseable {
   public static final Duration UNREACHABLE = Duration.ofSeconds(5);
 
   private static final int MAGIC = 0x52_4C_43_33; // RLC3. It stays the same in all formats
-  private static final int STRANGERS_MAX = 64;
+  private static final int UNIDENTIFIED_MAX = 64;
   private static final int BACKLOG = 1_000; // so that a flood does not keep nodes out
   private static final int CONNECT_MILLIS = 1_000;
   private static final int ABOUT_MILLIS = 1_000; // short, because an operator is waiting
-  private static final int ANSWER_MILLIS = 3_000;
-  private static final int QUESTION_BYTES_MAX = 2 << 20;
-  private static final int ANSWER_BYTES_MAX = 16 << 20;
+  private static final int RESPONSE_MILLIS = 3_000;
+  private static final int REQUEST_BYTES_MAX = 2 << 20;
+  private static final int RESPONSE_BYTES_MAX = 16 << 20;
   private static final int CHANGE_MILLIS = 45_000; // long, because a majority must agree
-  private static final int CHECKS_EACH_MILLIS = 500;
-  private static final int CHECKS_APART_MILLIS = 20; // minimum time between checks
+  private static final int CHECK_INTERVAL_MILLIS = 500;
+  private static final int CHECK_GAP_MILLIS = 20; // minimum time between checks
   private static final int CHECK_MILLIS = 1_000; // after this timeout, the node counts as silent
   private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration BIND_LOOKUP_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration WARNS_EACH = Duration.ofSeconds(30);
+  private static final Duration WARNING_INTERVAL = Duration.ofSeconds(30);
 
   /// A change that one node can request from another. Each change concerns one member.
   public enum Change {
@@ -106,14 +106,14 @@ public final class Peers implements PeerView, AutoCloseable {
 
   /// The request types. A type is sent as its ordinal, so add new types at the end.
   enum Request {
-    PRESENCE(STRANGERS_MAX),
+    PRESENCE(UNIDENTIFIED_MAX),
     ENTRY(1),
     CHANGE(8),
     CHECKPOINT(1),
     ABOUT(64),
     BUS(1),
     QUESTION(64),
-    ROSTER(STRANGERS_MAX),
+    ROSTER(UNIDENTIFIED_MAX),
     WATCH(1),
     ANSWERED_ENTRY(1),
     TRANSFER(2),
@@ -143,11 +143,11 @@ public final class Peers implements PeerView, AutoCloseable {
   private final Set<Link> watched = ConcurrentHashMap.newKeySet(); // closed if they are stuck
   // wake the threads that check on the members
   private final Map<String, Semaphore> wakes = new ConcurrentHashMap<>();
-  private final InboundConnections guests = new InboundConnections();
+  private final InboundConnections inbound = new InboundConnections();
   private volatile Supplier<String> about = () -> "";
   private volatile boolean closed;
   private final Clock clock = Clock.SYSTEM; // real time, like the socket timeouts
-  private final Interval warnings = new Interval(clock, WARNS_EACH);
+  private final Interval warnings = new Interval(clock, WARNING_INTERVAL);
 
   /// Creates an instance that does not remember IP addresses across restarts.
   public Peers(
@@ -208,8 +208,8 @@ public final class Peers implements PeerView, AutoCloseable {
     for (String other : checked) {
       if (!members.containsKey(other)) {
         entryLinks.close(other);
-        guests.leaveAll(kind(other, Request.ENTRY));
-        guests.leaveAll(kind(other, Request.ANSWERED_ENTRY));
+        inbound.leaveAll(kind(other, Request.ENTRY));
+        inbound.leaveAll(kind(other, Request.ANSWERED_ENTRY));
       }
     }
     for (String other : members.keySet()) {
@@ -320,8 +320,8 @@ public final class Peers implements PeerView, AutoCloseable {
         checks.checkRound(other, address -> presenceOf(other, address, watch));
         watched.removeIf(link -> link.plain.isClosed());
         watched.stream().filter(Link::isStuck).forEach(Peers::close);
-        long earliestNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(CHECKS_APART_MILLIS);
-        var unused = wake.tryAcquire(CHECKS_EACH_MILLIS, TimeUnit.MILLISECONDS);
+        long earliestNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(CHECK_GAP_MILLIS);
+        var unused = wake.tryAcquire(CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         TimeUnit.NANOSECONDS.sleep(earliestNanos - clock.nanos());
         wake.drainPermits();
       }
@@ -351,7 +351,7 @@ public final class Peers implements PeerView, AutoCloseable {
 
   private Presence presenceOf(String other, InetSocketAddress address, Watch watch)
       throws IOException {
-    Presence presence = watch.ask();
+    Presence presence = watch.poll();
     if (presence != null) {
       return presence;
     }
@@ -452,7 +452,7 @@ public final class Peers implements PeerView, AutoCloseable {
   }
 
   @Override
-  public String ask(String other, Change change, String member) throws IOException {
+  public String requestChange(String other, Change change, String member) throws IOException {
     Link link = open(other, Request.CHANGE);
     try (link.socket) {
       link.socket.setSoTimeout(CHANGE_MILLIS);
@@ -480,9 +480,9 @@ public final class Peers implements PeerView, AutoCloseable {
     public byte[] ask(String other, byte[] payload) throws IOException {
       Link link = open(other, Request.QUESTION);
       try (link.socket) {
-        link.socket.setSoTimeout(ANSWER_MILLIS);
+        link.socket.setSoTimeout(RESPONSE_MILLIS);
         write(payload, link.out);
-        return link.read(ANSWER_BYTES_MAX);
+        return link.read(RESPONSE_BYTES_MAX);
       }
     }
   }
@@ -530,7 +530,7 @@ public final class Peers implements PeerView, AutoCloseable {
   // ---- handling requests
 
   /// Sets the supplier of the description that other nodes request with [#about].
-  public void tellAbout(Supplier<String> description) {
+  public void setAbout(Supplier<String> description) {
     about = description;
   }
 
@@ -538,7 +538,7 @@ public final class Peers implements PeerView, AutoCloseable {
     while (!closed) {
       try {
         Socket socket = server.accept();
-        guests.enter(socket, "strangers", STRANGERS_MAX);
+        inbound.enter(socket, "strangers", UNIDENTIFIED_MAX);
         Threads.light().name("relais-peer").start(() -> serve(socket));
       } catch (IOException e) {
         if (!closed) {
@@ -585,8 +585,8 @@ public final class Peers implements PeerView, AutoCloseable {
         warn("The node '{}' is not a member of the cluster and was rejected", other);
       } else {
         Request request = Request.values()[kind];
-        guests.enter(socket, kind(other, request), request.connectionsMax);
-        answer(other, request, link);
+        inbound.enter(socket, kind(other, request), request.connectionsMax);
+        handleRequest(other, request, link);
       }
     } catch (IncompatibleNodeException e) {
       warn("{}", e.getMessage());
@@ -604,7 +604,7 @@ public final class Peers implements PeerView, AutoCloseable {
     } catch (IOException e) {
       LOG.debug("The connection from a node was lost: {}", e.toString());
     } finally {
-      guests.leave(socket);
+      inbound.leave(socket);
     }
   }
 
@@ -619,21 +619,21 @@ public final class Peers implements PeerView, AutoCloseable {
     }
   }
 
-  private void answer(String other, Request request, Link link) throws IOException {
+  private void handleRequest(String other, Request request, Link link) throws IOException {
     switch (request) {
       case PRESENCE, ROSTER -> throw new IllegalStateException("That was answered before");
       case CHANGE ->
           link.out.writeUTF(duties.onChange(Change.valueOf(link.readName()), link.readName()));
       case CHECKPOINT, TRANSFER -> {
         watched.add(link);
-        transfers.answer(
+        transfers.respond(
             other,
             request == Request.TRANSFER ? link.readName() : Transfers.WHOLE_CHECKPOINT,
             link);
       }
       case LOG -> {
         watched.add(link);
-        logLinks.answer(other, link);
+        logLinks.handleConnection(other, link);
       }
       case ADDRESS -> {
         var claimed =
@@ -642,9 +642,9 @@ public final class Peers implements PeerView, AutoCloseable {
         link.out.writeUTF(checks.onAddressClaim(other, claimed, process));
       }
       case ABOUT -> link.out.writeUTF(about.get());
-      case QUESTION -> write(bus.answer(link.read(QUESTION_BYTES_MAX)), link.out);
+      case QUESTION -> write(bus.handleRequest(link.read(REQUEST_BYTES_MAX)), link.out);
       case WATCH ->
-          Link.readPromptly("relais-watch-" + other, () -> Watch.answer(link, duties::presence));
+          Link.readPromptly("relais-watch-" + other, () -> Watch.serve(link, duties::presence));
       case BUS -> {
         bus.serve(other, link);
         return;
@@ -694,7 +694,7 @@ public final class Peers implements PeerView, AutoCloseable {
     bus.close();
     entryLinks.close();
     watched.forEach(Peers::close);
-    guests.close();
+    inbound.close();
   }
 
   /// Waits for the acceptor thread, because the address stays in use until that thread has returned

@@ -63,7 +63,7 @@ public final class Transfers {
     }
   }
 
-  void answer(String other, String kind, Link link) throws IOException {
+  void respond(String other, String kind, Link link) throws IOException {
     Source source = sources.get(kind);
     if (source != null) {
       source.answer(other, link.in, link.out);
@@ -94,7 +94,7 @@ public final class Transfers {
   public static void receive(DataInputStream in, Path into) throws IOException {
     byte[] buffer = new byte[Link.BUFFER_BYTES];
     for (int files = in.readInt(); files > 0; files--) {
-      Path file = into.resolve(plain(in.readUTF()));
+      Path file = into.resolve(requireFileName(in.readUTF()));
       long left = in.readLong();
       try (OutputStream out =
           Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
@@ -111,7 +111,7 @@ public final class Transfers {
   }
 
   /// Checks that the string is a plain file name, without a path.
-  private static String plain(String name) throws IOException {
+  private static String requireFileName(String name) throws IOException {
     if (!name.matches("[A-Za-z0-9_.-]+") || name.startsWith(".")) {
       throw new IOException("The other node sent a file named '" + name + "'");
     }

@@ -14,12 +14,12 @@ import org.slf4j.LoggerFactory;
 /// Polls another node for its [Presence] over one connection, because a new connection with its TLS
 /// handshake costs far more than the response.
 ///
-/// Owner: the thread that checks on that node. Limits: [#ANSWERS_MAX] responses per connection, so
-/// that an expired certificate or a changed IP address is noticed.
+/// Owner: the thread that checks on that node. Limits: [#RESPONSES_MAX] responses per connection,
+/// so that an expired certificate or a changed IP address is noticed.
 final class Watch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
-  private static final int ANSWERS_MAX = 40;
-  private static final int ANSWER_BYTES_MAX = 1 << 20;
+  private static final int RESPONSES_MAX = 40;
+  private static final int RESPONSE_BYTES_MAX = 1 << 20;
 
   private @Nullable Link link;
 
@@ -31,14 +31,14 @@ final class Watch implements AutoCloseable {
   /// @return the node's status, or null if there is no connection or the other node has closed it.
   ///   A node of an older version closes it immediately
   /// @throws SocketTimeoutException if the other node is silent
-  @Nullable Presence ask() throws SocketTimeoutException {
+  @Nullable Presence poll() throws SocketTimeoutException {
     if (link == null) {
       return null;
     }
     try {
       link.out.writeByte(0);
       link.out.flush();
-      byte[] response = link.read(ANSWER_BYTES_MAX);
+      byte[] response = link.read(RESPONSE_BYTES_MAX);
       return Presence.read(new DataInputStream(new ByteArrayInputStream(response)));
     } catch (SocketTimeoutException e) {
       close();
@@ -52,8 +52,8 @@ final class Watch implements AutoCloseable {
 
   /// Serves the polled end of the connection. Each response has a length prefix, because later
   /// versions may add fields.
-  static void answer(Link link, Supplier<Presence> localPresence) throws IOException {
-    for (int i = 0; i < ANSWERS_MAX && link.in.read() >= 0; i++) {
+  static void serve(Link link, Supplier<Presence> localPresence) throws IOException {
+    for (int i = 0; i < RESPONSES_MAX && link.in.read() >= 0; i++) {
       var response = new ByteArrayOutputStream();
       localPresence.get().write(new DataOutputStream(response));
       Peers.write(response.toByteArray(), link.out);

@@ -65,12 +65,12 @@ public final class ClusterSearch {
     Set<String> silent = new TreeSet<>(settings.configured().names());
     discover(others, silent);
     if (former != null) {
-      askUnlisted(former.roster(), others);
+      queryUnlisted(former.roster(), others);
     }
     if (others.values().stream().noneMatch(other -> other.standing() == Standing.MEMBER)) {
       List.copyOf(others.values()).stream()
           .filter(other -> !other.cluster().isEmpty())
-          .forEach(repairing -> askUnlisted(repairing.roster(), others));
+          .forEach(repairing -> queryUnlisted(repairing.roster(), others));
     }
     silent.remove(settings.node());
     silent.removeAll(others.keySet());
@@ -125,7 +125,7 @@ public final class ClusterSearch {
 
   /// Queries the members that the configuration omits or lists at a different address, and adds
   /// them to `others`.
-  private void askUnlisted(Roster roster, Map<String, Presence> others) {
+  private void queryUnlisted(Roster roster, Map<String, Presence> others) {
     Map<String, InetSocketAddress> unqueried = roster.addresses();
     unqueried.remove(settings.node());
     unqueried.keySet().removeAll(others.keySet());

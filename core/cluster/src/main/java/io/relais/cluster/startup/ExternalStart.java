@@ -77,7 +77,7 @@ public final class ExternalStart {
   ///
   /// @return the position of its first checkpoint
   public Position begin(UUID cluster) throws InterruptedException {
-    Position first = ask(() -> LogCursor.begin(server, cluster, clock));
+    Position first = execute(() -> LogCursor.begin(server, cluster, clock));
     waitsFor = null;
     return first;
   }
@@ -91,7 +91,7 @@ public final class ExternalStart {
               .formatted(server, applied.index());
       LOG.error("The cluster's log is shorter than before: {}", loss);
     }
-    while (!hasOwnCheckpoint(cluster) && !copiesCheckpoint(cluster)) {
+    while (!hasOwnCheckpoint(cluster) && !tryCopyCheckpoint(cluster)) {
       waitsFor =
           "No checkpoint on this node matches %s. Waiting for a running node to copy data from. If no node can start, see 'If the log is lost' in docs/external-log.md"
               .formatted(server);
@@ -112,7 +112,7 @@ public final class ExternalStart {
 
   /// Copies a matching checkpoint from a healthy node, and returns whether that succeeded. A node
   /// that knows a leader has checked its own data against the log.
-  private boolean copiesCheckpoint(UUID cluster) throws IOException, InterruptedException {
+  private boolean tryCopyCheckpoint(UUID cluster) throws IOException, InterruptedException {
     for (Presence other : peers.presentNow().values()) {
       String name = other.isHealthy() ? download(other.node()) : "";
       if (!name.isEmpty() && check(cluster, Checkpoints.position(name)) == Finding.PRESENT) {
@@ -135,18 +135,18 @@ public final class ExternalStart {
   }
 
   private Finding check(UUID cluster, Position at) throws InterruptedException {
-    return ask(() -> LogCursor.check(server, cluster, at, clock));
+    return execute(() -> LogCursor.check(server, cluster, at, clock));
   }
 
-  private interface Question<T> {
-    T ask() throws IOException, InterruptedException;
+  private interface ServerRequest<T> {
+    T execute() throws IOException, InterruptedException;
   }
 
   /// Retries a request until the server responds.
-  private <T> T ask(Question<T> request) throws InterruptedException {
+  private <T> T execute(ServerRequest<T> request) throws InterruptedException {
     while (true) {
       try {
-        return request.ask();
+        return request.execute();
       } catch (IOException e) {
         waitsFor = "Waiting for the cluster's log: " + e.getMessage();
       }

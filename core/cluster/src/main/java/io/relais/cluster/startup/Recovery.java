@@ -60,7 +60,7 @@ public final class Recovery {
   private final Clock clock;
   private final Path data;
   private final Path work;
-  private final Membership own;
+  private final Membership membership;
   private final NodeFiles old;
   private final Engines engines;
   private final Set<Long> toSkip;
@@ -73,7 +73,7 @@ public final class Recovery {
     this.clock = clock;
     this.data = data;
     this.work = data.resolve(UNFINISHED);
-    this.own = membership;
+    this.membership = membership;
     this.old = new NodeFiles(data, engines);
     this.engines = engines;
     this.toSkip = new TreeSet<>(skipped);
@@ -126,20 +126,21 @@ public final class Recovery {
     if (commandsIn(tables, false) == 0) {
       throw new IOException(
           "The node '%s' has no cluster data. Run this on a node that still has its disk"
-              .formatted(own.node()));
+              .formatted(membership.node()));
     }
-    if (own.phase() == Membership.Phase.CLONE) {
+    if (membership.phase() == Membership.Phase.CLONE) {
       notes.add(
           "This is a copy of a running member. Create an empty file named '%s' in its data directory, or its bridges, sources and sinks will compete with those of the cluster"
               .formatted(DataDirectory.ISOLATED));
-    } else if (own.phase() != Membership.Phase.MEMBER && own.phase() != Membership.Phase.CREATING) {
+    } else if (membership.phase() != Membership.Phase.MEMBER
+        && membership.phase() != Membership.Phase.CREATING) {
       notes.add(
           "This node was not a full member of its cluster, so another node may have more data");
     }
-    if (target.members != null && !target.node.equals(own.node())) {
+    if (target.members != null && !target.node.equals(membership.node())) {
       notes.add(
           "This data belonged to %s, and now belongs to %s (node.id). If that is a mistake, run this again with the right configuration"
-              .formatted(own.node(), target.node));
+              .formatted(membership.node(), target.node));
     }
     if (target.members != null) {
       noteOmitted(target.members);
@@ -149,7 +150,7 @@ public final class Recovery {
     Roster members = target.members;
     // With an external log, the cluster is created at the next start, because that requires the log
     // server.
-    if (members != null && own.logType().equals(Presence.OWN_LOG)) {
+    if (members != null && membership.logType().equals(Presence.OWN_LOG)) {
       next.makeFirstCheckpoint(new Position(0, 0));
       var first = Roster.ofFounders(members.addresses()).seats();
       var roster = new Roster(0, ClusterFormats.OWN.newest(), first);
@@ -175,9 +176,9 @@ public final class Recovery {
   /// Adds a note about former members that the new cluster omits. The configuration of a cluster's
   /// first node often lists only that node.
   private void noteOmitted(Roster members) {
-    Set<String> omitted = new TreeSet<>(own.roster().names());
+    Set<String> omitted = new TreeSet<>(membership.roster().names());
     omitted.removeAll(members.names());
-    omitted.remove(own.node());
+    omitted.remove(membership.node());
     if (!omitted.isEmpty()) {
       notes.add(
           "The configuration does not list %s, so the new cluster has no such member. Stop each omitted node, and move its data directory away. To keep these members, list them in cluster.members, and run this again"
@@ -211,7 +212,7 @@ public final class Recovery {
     }
     try (Tables recovered = opened.tables()) {
       var applier = new EntryApplier(new NodeState(recovered, clock), opened.at(), null, -1);
-      var files = engines.consensus().stored(old.logFolder, own.cluster());
+      var files = engines.consensus().stored(old.logFolder, membership.cluster());
       long after = opened.at().index();
       long last =
           old.checkpoints.isNewestDownloaded() // the log is older than that checkpoint
@@ -221,14 +222,14 @@ public final class Recovery {
       if (last < stored
           && last >= 0
           && State.positionIn(recovered) >= oldCommands
-          && own.logType().equals(Presence.OWN_LOG)) {
+          && membership.logType().equals(Presence.OWN_LOG)) {
         notes.add(
             "The log is damaged after entry %d, but had entries up to %d".formatted(last, stored));
       } else if (!hasTables && last == after) {
         notes.add(
             "The log is empty after the last checkpoint, and the tables are lost, so later changes may be missing");
       }
-      applier.own.state.commit(applier.own.state.wallMillis());
+      applier.nodeState.state.commit(applier.nodeState.state.wallMillis());
       return last;
     }
   }

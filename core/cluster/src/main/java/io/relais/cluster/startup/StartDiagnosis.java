@@ -26,8 +26,8 @@ import org.slf4j.event.Level;
 /// Owner: one thread at a time.
 public final class StartDiagnosis {
   private static final Logger LOG = LoggerFactory.getLogger(StartDiagnosis.class);
-  private static final Duration LOGS_EACH = Duration.ofSeconds(10);
-  private static final Duration LOGS_FIRST = Duration.ofSeconds(3);
+  private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration FIRST_LOG_DELAY = Duration.ofSeconds(3);
 
   /// How long the other nodes get to start. Until then, silent nodes are not a reason to suggest a
   /// recovery.
@@ -35,7 +35,7 @@ public final class StartDiagnosis {
 
   /// A snapshot of what the starting node knows.
   ///
-  /// @param own the node's membership, or null if it has not found a cluster yet
+  /// @param membership the node's membership, or null if it has not found a cluster yet
   /// @param search why the node has not found a cluster
   /// @param log a message about anything else that the node waits for, such as an external log, or
   ///   null
@@ -46,7 +46,7 @@ public final class StartDiagnosis {
   /// @param needsCopy whether the node still has damaged data, and is waiting to replace it
   /// @param data the condition of this node's data
   public record Situation(
-      @Nullable Membership own,
+      @Nullable Membership membership,
       String search,
       @Nullable String log,
       boolean hasLeader,
@@ -65,8 +65,8 @@ public final class StartDiagnosis {
     this.settings = settings;
     this.clock = clock;
     this.startNanos = clock.nanos();
-    this.logs = new Interval(clock, LOGS_EACH);
-    logs.endAfter(LOGS_FIRST);
+    this.logs = new Interval(clock, LOG_INTERVAL);
+    logs.endAfter(FIRST_LOG_DELAY);
   }
 
   /// Checks whether the start can still succeed, and logs the situation periodically.
@@ -76,7 +76,7 @@ public final class StartDiagnosis {
     if (2 * situation.incompatible.size() > situation.members) {
       return new IOException(situation.incompatible.values().iterator().next());
     }
-    Membership membership = situation.own;
+    Membership membership = situation.membership;
     IOException refusal = membership == null ? null : refusal(membership, situation);
     if (refusal == null && logs.tryStart()) {
       log(situation);
@@ -132,7 +132,7 @@ public final class StartDiagnosis {
       LOG.warn(situation.log);
       return;
     }
-    Membership membership = situation.own;
+    Membership membership = situation.membership;
     if (membership == null) {
       LOG.info(situation.search);
       return;

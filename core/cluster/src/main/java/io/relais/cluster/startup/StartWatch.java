@@ -18,10 +18,11 @@ import org.jspecify.annotations.Nullable;
 /// Owner: its monitor. A virtual thread runs until [#end] is called.
 public final class StartWatch {
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
-  private static final Duration INTERRUPTS_EACH = Duration.ofSeconds(5); // leaves time to clean up
+  // leaves time to clean up
+  private static final Duration INTERRUPT_INTERVAL = Duration.ofSeconds(5);
 
   private final StartDiagnosis diagnosis;
-  private final Supplier<Situation> now;
+  private final Supplier<Situation> situation;
   private final Thread starter = Thread.currentThread();
   private final Interval interrupts;
   private boolean ended;
@@ -29,9 +30,9 @@ public final class StartWatch {
 
   /// Watches the current thread.
   public StartWatch(ClusterSettings settings, Supplier<Situation> situation, Clock clock) {
-    this.interrupts = new Interval(clock, INTERRUPTS_EACH);
+    this.interrupts = new Interval(clock, INTERRUPT_INTERVAL);
     this.diagnosis = new StartDiagnosis(settings, clock);
-    this.now = situation;
+    this.situation = situation;
     Threads.light()
         .name("relais-start-watch")
         .start(
@@ -55,7 +56,7 @@ public final class StartWatch {
       return false;
     }
     if (refusal == null) {
-      refusal = diagnosis.examine(now.get());
+      refusal = diagnosis.examine(situation.get());
     }
     if (refusal != null) {
       interrupt();

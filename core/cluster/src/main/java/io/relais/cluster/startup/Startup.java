@@ -46,9 +46,9 @@ import org.slf4j.LoggerFactory;
 public final class Startup {
   private static final Logger LOG = LoggerFactory.getLogger(Startup.class);
   private static final Duration POLL = Duration.ofMillis(20);
-  private static final Duration SEARCH_AGAIN = Duration.ofMillis(200);
-  private static final Duration HAND_OVER_AGAIN = Duration.ofSeconds(1);
-  private static final Duration INSPECT_AGAIN = Duration.ofSeconds(15);
+  private static final Duration SEARCH_INTERVAL = Duration.ofMillis(200);
+  private static final Duration HAND_OVER_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration INSPECTION_INTERVAL = Duration.ofSeconds(15);
   private static final Duration FORGOTTEN_AFTER = Duration.ofSeconds(10);
 
   /// The steps, in their usual order.
@@ -114,7 +114,7 @@ public final class Startup {
     /// Closes the log and the data, if they are open.
     void close();
 
-    CompletableFuture<Boolean> askLeader(Change change);
+    CompletableFuture<Boolean> requestFromLeader(Change change);
 
     void onReady(Membership membership) throws IOException;
   }
@@ -149,12 +149,12 @@ public final class Startup {
     this.peers = peers;
     this.node = node;
     this.hasVotes = settings.log() == null;
-    this.resignation = new LeaderRequest(() -> node.askLeader(Change.RESIGN), clock);
-    this.vote = new LeaderRequest(() -> node.askLeader(Change.JOIN), clock);
-    this.handOvers = new Interval(clock, HAND_OVER_AGAIN);
+    this.resignation = new LeaderRequest(() -> node.requestFromLeader(Change.RESIGN), clock);
+    this.vote = new LeaderRequest(() -> node.requestFromLeader(Change.JOIN), clock);
+    this.handOvers = new Interval(clock, HAND_OVER_INTERVAL);
     this.leaderless = new Interval(clock, FORGOTTEN_AFTER);
-    this.inspections = new Interval(clock, INSPECT_AGAIN);
-    inspections.endAfter(INSPECT_AGAIN);
+    this.inspections = new Interval(clock, INSPECTION_INTERVAL);
+    inspections.endAfter(INSPECTION_INTERVAL);
   }
 
   public Step currentStep() {
@@ -188,12 +188,12 @@ public final class Startup {
     if (step != before || step == Step.CATCH_UP) {
       return Duration.ZERO;
     }
-    return step == Step.SEARCH ? SEARCH_AGAIN : POLL;
+    return step == Step.SEARCH ? SEARCH_INTERVAL : POLL;
   }
 
   private Step next() throws IOException, InterruptedException {
     if (step != Step.BEGIN && needsCopy()) {
-      if (own().isReplacedBy(peers.present().values())) {
+      if (requireMembership().isReplacedBy(peers.present().values())) {
         return giveUpData();
       }
       inspectAgainIfStuck();
@@ -205,7 +205,7 @@ public final class Startup {
       case WITNESS -> witness();
       case RESIGN -> resign();
       case OPEN_DATA -> {
-        node.openData(own());
+        node.openData(requireMembership());
         yield Step.COMPARE_LOGS;
       }
       case COMPARE_LOGS -> compareLogs();
@@ -233,7 +233,11 @@ public final class Startup {
     members.enter(Phase.DIFFERING);
     verdict.set(
         new Verdict(
-            kind, own(), verdict().lastEntry(), String.valueOf(failure.getMessage()), false));
+            kind,
+            requireMembership(),
+            verdict().lastEntry(),
+            String.valueOf(failure.getMessage()),
+            false));
     step = Step.BEGIN;
   }
 
@@ -242,13 +246,13 @@ public final class Startup {
   /// open while a healthy node is present, because that node may need its vote.
   private void inspectAgainIfStuck() throws StartAgainException {
     if (log != null && peers.present().values().stream().anyMatch(Presence::isHealthy)) {
-      inspections.endAfter(INSPECT_AGAIN);
+      inspections.endAfter(INSPECTION_INTERVAL);
     } else if (verdict().isReadError() && inspections.tryStart()) {
       throw new StartAgainException("Checking whether the files can be read now");
     }
   }
 
-  private Membership own() {
+  private Membership requireMembership() {
     return requireNonNull(members.membership());
   }
 
@@ -336,12 +340,12 @@ public final class Startup {
     AddressClaims claims = peers.claims();
     return claims.original() != null
         || others.stream()
-            .filter(own()::includes)
+            .filter(requireMembership()::includes)
             .anyMatch(other -> claims.awaits(other, settings.node(), settings.address()));
   }
 
   private Step afterAgreement() throws IOException {
-    return switch (own().phase()) {
+    return switch (requireMembership().phase()) {
       case DIFFERING -> becomeWitness();
       case JOINING -> Step.RESIGN;
       case CREATING, COPYING, MEMBER -> needsCopy() ? becomeWitness() : Step.OPEN_DATA;
@@ -357,7 +361,7 @@ public final class Startup {
     if (verdict().kind() == Verdict.Kind.DAMAGED_LOG) {
       LOG.warn("This node cannot vote in the meantime, because its log is damaged");
     } else if (hasVotes) {
-      log = node.openLogAsWitness(own());
+      log = node.openLogAsWitness(requireMembership());
     }
     return Step.WITNESS;
   }
@@ -375,7 +379,7 @@ public final class Startup {
   private Step giveUpData() throws IOException {
     close();
     members.enter(Phase.JOINING);
-    verdict.set(Verdict.intact(own(), -1));
+    verdict.set(Verdict.intact(requireMembership(), -1));
     resignation.reset();
     vote.reset();
     return Step.BEGIN;
@@ -414,7 +418,7 @@ public final class Startup {
     if (!hasAgreeingMajority()) {
       return step;
     }
-    log = node.openLog(own());
+    log = node.openLog(requireMembership());
     leaderless.endAfter(FORGOTTEN_AFTER);
     return Step.CATCH_UP;
   }
@@ -451,7 +455,7 @@ public final class Startup {
   /// Whether this node has its vote, which it requests if necessary. A node that has been elected
   /// leader has a vote, although no other node can confirm that.
   private boolean hasVote() {
-    boolean needsVote = own().phase() == Phase.COPYING || isForgotten;
+    boolean needsVote = requireMembership().phase() == Phase.COPYING || isForgotten;
     return !needsVote || leads() || vote.isGranted();
   }
 
@@ -463,7 +467,7 @@ public final class Startup {
   /// creator as the only voter. If that node copies the log again and crashes after those entries,
   /// it can elect itself. It must not serve clients in that state.
   private Step afterVote() throws IOException {
-    Phase phase = own().phase();
+    Phase phase = requireMembership().phase();
     boolean votesAlone = requireNonNull(log).status().voters().equals(Set.of(settings.node()));
     return phase == Phase.CREATING || phase == Phase.COPYING && votesAlone
         ? Step.AWAIT_VOTERS
@@ -475,7 +479,7 @@ public final class Startup {
   }
 
   private Step finish() throws IOException {
-    Membership membership = own();
+    Membership membership = requireMembership();
     if (membership.phase() == Phase.COPYING
         && !membership.roster().votes(settings.node())
         && !hasReopenedAsListener) {

@@ -20,11 +20,11 @@ import org.slf4j.LoggerFactory;
 /// Owner: the thread that starts the node, then the applier. Any thread may call [#last].
 public final class EntryApplier implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EntryApplier.class);
-  private static final String WAY_OUT =
+  private static final String SKIP_ADVICE =
       "If every node exits at this entry on each start, even with more heap, `relais cluster recover"
           + " --skip %d` skips the entry";
 
-  public final NodeState own;
+  public final NodeState nodeState;
   public final Milestones milestones;
   private final State state;
   private final @Nullable AppliedMark mark;
@@ -39,7 +39,7 @@ public final class EntryApplier implements AutoCloseable {
   ///   if there was none
   public EntryApplier(
       NodeState nodeState, Position last, @Nullable AppliedMark mark, long unfinished) {
-    this.own = nodeState;
+    this.nodeState = nodeState;
     this.state = nodeState.state;
     this.clocks = new SystemClocks(nodeState.estimatedTimeMillis(), nodeState.clock.millis());
     this.last = last;
@@ -69,14 +69,15 @@ public final class EntryApplier implements AutoCloseable {
       LOG.warn(
           "The last run ended while applying {}. {}",
           name(at, entry),
-          WAY_OUT.formatted(at.index()));
+          SKIP_ADVICE.formatted(at.index()));
     }
     try {
       return applyAndWrite(at, entry, isOwn, outcomes);
     } catch (StoreException e) {
       throw e; // caused by this node's disk, not by the entry
     } catch (RuntimeException | Error e) {
-      LOG.error("This node cannot apply {}. {}", name(at, entry), WAY_OUT.formatted(at.index()));
+      LOG.error(
+          "This node cannot apply {}. {}", name(at, entry), SKIP_ADVICE.formatted(at.index()));
       throw e;
     }
   }
@@ -84,33 +85,33 @@ public final class EntryApplier implements AutoCloseable {
   private boolean applyAndWrite(
       Position at, LogEntry entry, boolean isOwn, BiConsumer<Command, Outcome> outcomes) {
     var before = new Point(last, state.position());
-    note(before, new Point(at, -1));
+    writeMark(before, new Point(at, -1));
     long now = entry.logTimeMillis();
     boolean hasTime = !entry.isNodeUp() || now > state.logTimeMillis();
     state.useFormat(entry.format());
     boolean isNew = !((Outcome.Begun) state.apply(entry.begin(), now)).repeated();
     if (isNew) {
-      own.effects.onEntry(entry.begin().node(), isOwn);
+      nodeState.effects.onEntry(entry.begin().node(), isOwn);
       state.beginBatch(entry.wallMillis());
-      own.applyWhatIsDue(state.logTimeMillis());
+      nodeState.applyWhatIsDue(state.logTimeMillis());
       for (Command command : entry.commands()) {
         outcomes.accept(command, state.apply(command, now));
       }
     }
-    note(before, new Point(at, state.position()));
+    writeMark(before, new Point(at, state.position()));
     // Each entry is written separately, so that a command reads the same data on all nodes. No sync
     // is necessary, because the log is already on disk.
     state.commitLater(
         hasTime
             ? clocks.onEntry(entry.begin().node(), now, entry.wallMillis())
             : state.wallMillis());
-    own.advanceTo(state.logTimeMillis());
+    nodeState.advanceTo(state.logTimeMillis());
     last = at;
     milestones.onApplied(at, state.logTimeMillis());
     return isNew;
   }
 
-  private void note(Point before, Point after) {
+  private void writeMark(Point before, Point after) {
     if (mark != null) {
       mark.write(before, after);
     }

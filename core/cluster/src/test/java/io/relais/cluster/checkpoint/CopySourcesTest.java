@@ -23,12 +23,12 @@ class CopySourcesTest {
     sources.onUnusable("n1");
     assertThat(sources.choose("n3", others)).isNull();
 
-    clock.advance(CopySources.LEFT_OUT);
+    clock.advance(CopySources.EXCLUSION_PERIOD);
     assertThat(sources.choose("n3", others)).isEqualTo("n3");
   }
 
   @Test
-  void a_leader_that_is_known_to_be_damaged_comes_last() {
+  void a_leader_that_is_known_to_be_damaged_is_chosen_last() {
     Presence damaged = TestPresence.of("n1").damaged().build();
     assertThat(sources.choose("n1", Map.of("n1", damaged, "n3", healthy("n3")))).isEqualTo("n3");
     assertThat(sources.choose("n1", Map.of("n1", damaged))).isEqualTo("n1");

@@ -25,14 +25,14 @@ class HealthMonitorTest {
   private static final Set<String> VOTERS = Set.of("n1", "n2", "n3");
 
   private final ManualClock clock = new ManualClock();
-  private final Presence own = healthy("n1");
+  private final Presence local = healthy("n1");
   private final InetSocketAddress address = TestPresence.address("n1");
   private final ClusterSettings settings =
       new ClusterSettings(
           "n1",
           address,
           address,
-          own.roster(),
+          local.roster(),
           null,
           null,
           Path.of("data"),
@@ -41,7 +41,7 @@ class HealthMonitorTest {
           null);
   private Membership stored =
       new Membership(
-          Membership.Phase.MEMBER, TestPresence.CLUSTER, "n1", own.roster(), Presence.OWN_LOG);
+          Membership.Phase.MEMBER, TestPresence.CLUSTER, "n1", local.roster(), Presence.OWN_LOG);
   private final HealthMonitor monitor =
       new HealthMonitor(
           settings.data(),
@@ -54,7 +54,7 @@ class HealthMonitorTest {
       @Nullable String original, @Nullable StoreException damage, Presence... others)
       throws IOException {
     for (int i = 0; i < 2; i++) {
-      monitor.step(own, Majority.of(own, List.of(others)), VOTERS, original, damage);
+      monitor.step(local, Majority.of(local, List.of(others)), VOTERS, original, damage);
       clock.advance(HealthMonitor.REMOVAL_GRACE_PERIOD);
     }
   }

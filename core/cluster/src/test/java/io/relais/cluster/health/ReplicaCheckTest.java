@@ -22,7 +22,7 @@ class ReplicaCheckTest {
   }
 
   @Test
-  void a_node_answers_a_different_digest_once_with_its_own_for_the_same_entry() {
+  void a_node_responds_to_a_differing_digest_once_with_its_own_digest_for_that_entry() {
     assertThat(check.onReport("n2", OTHER, true)).isEmpty();
     assertThat(check.nextReport()).isEqualTo(OWN);
 

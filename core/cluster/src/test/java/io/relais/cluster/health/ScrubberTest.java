@@ -52,7 +52,7 @@ class ScrubberTest {
   }
 
   @Test
-  void it_reads_at_a_limited_rate_notes_each_clean_pass_and_stops_at_damage() {
+  void the_scrubber_limits_its_read_rate_records_clean_passes_and_stops_at_damage() {
     intactPasses = 1;
     long startMillis = clock.millis();
 

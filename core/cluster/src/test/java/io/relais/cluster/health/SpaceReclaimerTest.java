@@ -99,7 +99,7 @@ class SpaceReclaimerTest {
   }
 
   @Test
-  void data_that_the_estimate_lacks_does_not_make_a_quiet_node_write_again() {
+  void a_low_estimate_of_live_data_does_not_cause_repeated_rewrites_on_an_idle_node() {
     check(2);
     endRewriteWith(700);
 

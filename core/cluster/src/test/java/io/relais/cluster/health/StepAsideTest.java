@@ -29,7 +29,7 @@ class StepAsideTest implements StepAside.Node {
     events.add(isPaused ? "pause" : "resume");
   }
 
-  private void pass(int seconds, boolean isDiskFull, boolean isSpared) {
+  private void advanceTime(int seconds, boolean isDiskFull, boolean isSpared) {
     for (int i = 0; i < 5 * seconds; i++) {
       clock.advance(Duration.ofMillis(200));
       stepAside.step(isDiskFull, isSpared, applied, 1_000);
@@ -37,40 +37,40 @@ class StepAsideTest implements StepAside.Node {
   }
 
   @Test
-  void a_full_node_sends_its_clients_away_first_and_returns_when_it_has_room() {
-    pass(1, true, true);
+  void a_node_with_a_full_disk_hands_over_its_clients_first_and_returns_when_it_has_room() {
+    advanceTime(1, true, true);
     assertThat(events).containsExactly("hand over");
     assertThat(stepAside.refusesClients()).isTrue();
-    pass(60, true, true);
+    advanceTime(60, true, true);
     assertThat(stepAside.isAside()).isTrue();
 
-    pass(1, false, true);
+    advanceTime(1, false, true);
 
     assertThat(events).containsExactly("hand over", "pause", "resume");
     assertThat(stepAside.refusesClients()).isTrue();
     applied = 1_000;
-    pass(1, false, true);
+    advanceTime(1, false, true);
     assertThat(stepAside.refusesClients()).isFalse();
   }
 
   @Test
-  void it_keeps_voting_without_the_consent_of_the_leader_or_a_majority_of_others() {
-    pass(60, true, false);
+  void a_node_keeps_voting_unless_the_leader_consents_and_the_others_have_a_majority() {
+    advanceTime(60, true, false);
     consents = false;
-    pass(60, true, true);
+    advanceTime(60, true, true);
     assertThat(events).isEmpty();
   }
 
   @Test
-  void it_sits_out_an_election_but_returns_if_it_is_needed_and_then_needs_consent_again() {
-    pass(5, true, true);
-    pass(2, true, false);
-    pass(1, true, true);
+  void a_node_stays_aside_during_an_election_but_returns_if_needed_and_then_needs_new_consent() {
+    advanceTime(5, true, true);
+    advanceTime(2, true, false);
+    advanceTime(1, true, true);
     assertThat(stepAside.isAside()).isTrue();
 
-    pass(4, true, false);
+    advanceTime(4, true, false);
     consents = false;
-    pass(60, true, true);
+    advanceTime(60, true, true);
 
     assertThat(events).containsExactly("hand over", "pause", "resume");
   }

@@ -74,7 +74,7 @@ class ExternalEntriesTest {
   }
 
   @Test
-  void an_own_entry_appears_only_when_the_server_has_confirmed_it() {
+  void a_proposed_entry_is_applied_only_after_the_server_has_confirmed_it() {
     proposeUnconfirmed("own");
 
     await().during(Duration.ofMillis(300)).until(applied::isEmpty);
@@ -84,14 +84,14 @@ class ExternalEntriesTest {
   }
 
   @Test
-  void an_entry_whose_confirmation_got_lost_appears_once() {
+  void an_entry_whose_confirmation_was_lost_is_applied_once() {
     proposeUnconfirmed("own");
 
     synchronized (server) {
       server.restartWithout(server.end());
       server.confirm(true);
     }
-    addOf(cluster, "later");
+    addEntry(cluster, "later");
 
     until(() -> applied.equals(List.of("own", "later")));
   }
@@ -148,12 +148,12 @@ class ExternalEntriesTest {
 
   @Test
   void lost_heartbeats_do_no_harm() {
-    long entry = addOf(cluster, "kept");
+    long entry = addEntry(cluster, "kept");
     until(() -> log.status().given() > entry);
 
     synchronized (server) {
       server.restartWithout(entry + 1);
-      addOf(cluster, "next");
+      addEntry(cluster, "next");
     }
 
     until(() -> applied.equals(List.of("kept", "next")));
@@ -163,7 +163,7 @@ class ExternalEntriesTest {
   @Test
   void the_log_stops_if_its_last_entry_is_missing() throws Exception {
     server.skip(1_000);
-    long entry = addOf(cluster, "lost");
+    long entry = addEntry(cluster, "lost");
     until(() -> applied.size() == 1);
 
     server.restartWithout(entry - 999);
@@ -173,13 +173,13 @@ class ExternalEntriesTest {
 
   @Test
   void the_log_stops_if_the_same_entry_was_written_again_in_its_place() throws Exception {
-    long entry = addOf(cluster, "again");
+    long entry = addEntry(cluster, "again");
     until(() -> applied.size() == 1);
 
     synchronized (server) {
       server.restartWithout(entry);
-      addOf(cluster, "again");
-      addOf(cluster, "of another history");
+      addEntry(cluster, "again");
+      addEntry(cluster, "of another history");
     }
 
     assertThat(failure()).hasMessageContaining("Acknowledged messages may be lost");
@@ -189,9 +189,9 @@ class ExternalEntriesTest {
   @Test
   void the_log_stops_if_retention_overtakes_it() throws Exception {
     synchronized (server) {
-      addOf(cluster, "deleted");
+      addEntry(cluster, "deleted");
       server.deleteAll();
-      addOf(cluster, "after the gap");
+      addEntry(cluster, "after the gap");
     }
 
     assertThat(failure()).hasMessageContaining("fell so far behind");
@@ -199,13 +199,13 @@ class ExternalEntriesTest {
   }
 
   @Test
-  void unused_indexes_and_records_of_others_are_skipped() {
+  void unused_indexes_and_foreign_records_are_skipped() {
     server.skip(2);
     server.add(bytes("of another program"));
     server.skip(1);
-    addOf(UUID.randomUUID(), "of another cluster");
+    addEntry(UUID.randomUUID(), "of another cluster");
 
-    addOf(cluster, "ours");
+    addEntry(cluster, "ours");
 
     until(() -> applied.equals(List.of("ours")));
     assertThat(failure).isNotDone();
@@ -214,7 +214,7 @@ class ExternalEntriesTest {
   @Test
   void the_server_may_delete_what_each_checkpoint_contains() {
     for (String name : List.of("in the first checkpoint", "in the second")) {
-      long entry = addOf(cluster, name);
+      long entry = addEntry(cluster, name);
       until(() -> applied.contains(name));
 
       log.requestCheckpoint();
@@ -253,7 +253,7 @@ class ExternalEntriesTest {
     until(server::hasUnconfirmed);
   }
 
-  private long addOf(UUID writer, String entry) {
+  private long addEntry(UUID writer, String entry) {
     var record =
         new LogRecord(
             writer,

@@ -28,7 +28,7 @@ class LeadershipTest {
   }
 
   @Test
-  void a_node_that_does_not_hear_itself_knows_no_leader() {
+  void a_node_that_does_not_receive_its_own_heartbeats_knows_no_leader() {
     heartbeats(0, 0, "n2", "n1");
 
     heartbeats(1, 3, "n2");
@@ -46,7 +46,7 @@ class LeadershipTest {
   }
 
   @Test
-  void a_node_that_reads_slowly_takes_nobody_for_silent() {
+  void a_node_that_reads_slowly_does_not_consider_others_silent() {
     heartbeats(0, 0, "n2", "n1");
 
     for (int now = 1; now < 30; now++) {

@@ -116,7 +116,7 @@ final class MemoryServer implements LogServer {
 
   private final class Link implements Connection {
     private final MemoryServer server = MemoryServer.this;
-    private final int ofRun = run;
+    private final int connectedRun = run;
     private long from;
 
     Link(long from) {
@@ -155,7 +155,7 @@ final class MemoryServer implements LogServer {
     }
 
     private void requireRun() throws IOException {
-      if (run != ofRun) {
+      if (run != connectedRun) {
         throw new IOException("The server has restarted");
       }
     }

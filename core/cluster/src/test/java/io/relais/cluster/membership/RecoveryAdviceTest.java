@@ -21,7 +21,7 @@ class RecoveryAdviceTest {
   }
 
   @Test
-  void it_names_the_command_the_newest_intact_node_and_the_silent_nodes() {
+  void the_advice_names_the_command_the_newest_intact_node_and_the_silent_nodes() {
     RecoveryAdvice advice =
         advice(
             new Copy("n1", true, 10),
@@ -37,7 +37,7 @@ class RecoveryAdviceTest {
   }
 
   @Test
-  void without_intact_data_it_suggests_a_backup() {
+  void without_intact_data_the_advice_suggests_a_backup() {
     assertThat(advice(new Copy("n1", false, 10)).text())
         .contains("relais store restore", "stop n1");
   }

@@ -56,7 +56,7 @@ class LocalOrderTest {
     for (int i = 0; i < 100; i++) {
       publish();
       acknowledge();
-      pass(1);
+      advanceTime(1);
     }
 
     assertThat(takeCost()).isEqualTo(new Cost(100, 100, 100));
@@ -67,7 +67,7 @@ class LocalOrderTest {
   void without_another_message_an_acknowledgement_costs_one_write_within_five_milliseconds() {
     publish();
     acknowledge();
-    pass(5);
+    advanceTime(5);
 
     assertThat(confirmed).isEqualTo(1);
     assertThat(takeCost()).isEqualTo(new Cost(2, 2, 2));
@@ -77,11 +77,11 @@ class LocalOrderTest {
   @Test
   void a_late_acknowledgement_is_synced_within_five_milliseconds_too() {
     publish();
-    pass(20);
+    advanceTime(20);
     acknowledge();
     assertThat(confirmed).isZero();
 
-    pass(5);
+    advanceTime(5);
 
     assertThat(confirmed).isEqualTo(1);
   }
@@ -90,10 +90,10 @@ class LocalOrderTest {
   void a_write_without_a_sync_does_not_extend_the_wait_of_an_acknowledgement() {
     publish();
     acknowledge();
-    pass(4);
+    advanceTime(4);
     lane.submitLater(new Command.RecordMessage(message(0), clock.millis()), _ -> {});
     flush();
-    pass(1);
+    advanceTime(1);
 
     assertThat(confirmed).isEqualTo(1);
   }
@@ -155,7 +155,7 @@ class LocalOrderTest {
     timeoutNanos = clock.nanos() + order.pauseNanos();
   }
 
-  private void pass(int millis) {
+  private void advanceTime(int millis) {
     for (int i = 0; i < millis; i++) {
       clock.advance(Duration.ofMillis(1));
       if (clock.nanos() - timeoutNanos >= 0) {

@@ -91,7 +91,8 @@ class ReplicatedOrderTest {
   }
 
   @Test
-  void a_leader_that_always_has_commands_of_its_own_gives_up_a_silent_node() throws Exception {
+  void a_leader_that_is_always_busy_still_releases_the_sessions_of_a_silent_node()
+      throws Exception {
     ByteWriter first =
         LogEntry.begin(2, new Command.BeginBatch("n2", 1, 1), 1, 1, ReplicaCheck.Report.NONE);
     for (int i = 0; i < 2_500; i++) {
@@ -102,7 +103,7 @@ class ReplicatedOrderTest {
             "n1", new HeapTables(), replica -> ShortLog.open(first.copy(), replica), _ -> {})) {
       store.start(StoreLimits.defaults(), new LateEffects());
 
-      submitWithoutEnd(store.lane(Runnable::run), store);
+      submitContinuously(store.lane(Runnable::run), store);
 
       await().atMost(Duration.ofSeconds(60)).until(() -> store.clientIds().isEmpty());
     }
@@ -110,9 +111,9 @@ class ReplicatedOrderTest {
 
   /// Submits each next command on the applier's thread, so that a command is always waiting when
   /// the applier could send an entry.
-  private static void submitWithoutEnd(Lane lane, Store store) {
+  private static void submitContinuously(Lane lane, Store store) {
     if (!store.clientIds().isEmpty()) {
-      lane.submit(new Command.EndSession("nobody"), _ -> submitWithoutEnd(lane, store));
+      lane.submit(new Command.EndSession("nobody"), _ -> submitContinuously(lane, store));
       lane.flush();
     }
   }

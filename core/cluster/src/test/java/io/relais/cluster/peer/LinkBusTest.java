@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class LinkBusTest {
   /// Records the events of the links.
-  private static final class Noted implements Bus.Receiver {
+  private static final class RecordingReceiver implements Bus.Receiver {
     final BlockingQueue<String> notes = new LinkedBlockingQueue<>();
 
     @Override
@@ -55,10 +55,10 @@ class LinkBusTest {
   }
 
   @Test
-  void links_come_and_go_with_the_members() throws Exception {
+  void links_open_and_close_as_the_members_change() throws Exception {
     try (var server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       LinkBus bus = dialing(server);
-      var receiver = new Noted();
+      var receiver = new RecordingReceiver();
       bus.start(receiver);
       Set<String> before = bus.nodes();
 
@@ -84,11 +84,12 @@ class LinkBusTest {
   }
 
   @Test
-  void a_node_that_does_not_read_gets_a_new_link_before_too_much_waits_for_it() throws Exception {
+  void the_link_to_a_node_that_does_not_read_is_reopened_before_its_queue_grows_too_large()
+      throws Exception {
     try (var server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       LinkBus bus = dialing(server);
       bus.setNodes(Set.of("a", "b"));
-      var receiver = new Noted();
+      var receiver = new RecordingReceiver();
       bus.start(receiver);
       var other = new DataOutputStream(server.accept().getOutputStream());
       other.writeInt(1);

@@ -53,7 +53,7 @@ class PeerChecksTest implements Peers.Duties, PeerChecks.Network {
   }
 
   @Test
-  void a_move_is_accepted_and_undone_if_the_member_answers_at_its_old_address_again()
+  void a_move_is_accepted_and_undone_if_the_member_responds_at_its_old_address_again()
       throws IOException {
     assertThat(checks.onAddressClaim("n3", CLAIMED, CLAIMANT)).isEmpty();
     checks.checkRound("n3", this);

@@ -73,11 +73,12 @@ class PeersTest {
     }
   }
 
-  private final InetSocketAddress own = free();
-  private final InetSocketAddress others = free();
-  private final Map<String, InetSocketAddress> members = Map.of("n1", own, "n2", others);
-  private final Peers node = new Peers("n1", own, members, null, new Duties());
-  private final List<Socket> strangers = new ArrayList<>();
+  private final InetSocketAddress localAddress = free();
+  private final InetSocketAddress otherAddress = free();
+  private final Map<String, InetSocketAddress> members =
+      Map.of("n1", localAddress, "n2", otherAddress);
+  private final Peers node = new Peers("n1", localAddress, members, null, new Duties());
+  private final List<Socket> clients = new ArrayList<>();
 
   PeersTest() throws IOException {}
 
@@ -90,7 +91,7 @@ class PeersTest {
   @AfterEach
   void close() throws IOException {
     node.close();
-    for (Socket client : strangers) {
+    for (Socket client : clients) {
       client.close();
     }
   }
@@ -100,8 +101,8 @@ class PeersTest {
   }
 
   private DataOutputStream connect(ClusterFormats formats) throws IOException {
-    var socket = new Socket(own.getAddress(), own.getPort());
-    strangers.add(socket);
+    var socket = new Socket(localAddress.getAddress(), localAddress.getPort());
+    clients.add(socket);
     var out = new DataOutputStream(socket.getOutputStream());
     out.writeInt(MAGIC);
     formats.write(out);
@@ -119,27 +120,27 @@ class PeersTest {
   }
 
   @Test
-  void connections_that_say_nothing_do_not_keep_nodes_out() throws IOException {
+  void silent_connections_do_not_keep_nodes_out() throws IOException {
     for (int i = 0; i < 100; i++) {
       connect();
     }
 
-    assertThat(isClosed(strangers.getFirst(), 5_000)).isTrue();
-    node.tellAbout(() -> "I am n1");
-    try (var second = new Peers("n2", others, members, null, new Duties())) {
+    assertThat(isClosed(clients.getFirst(), 5_000)).isTrue();
+    node.setAbout(() -> "I am n1");
+    try (var second = new Peers("n2", otherAddress, members, null, new Duties())) {
       assertThat(second.about("n1")).isEqualTo("I am n1");
     }
-    assertThat(isClosed(strangers.getLast(), 1)).isFalse();
+    assertThat(isClosed(clients.getLast(), 1)).isFalse();
   }
 
   /// This matters because a node that rejoins a cluster closes its listener and opens a new one.
   @Test
   void the_address_is_free_as_soon_as_a_node_has_closed() throws IOException {
     for (int i = 0; i < 100; i++) {
-      try (var second = new Peers("n2", others, members, null, new Duties())) {
+      try (var second = new Peers("n2", otherAddress, members, null, new Duties())) {
         assertThat(second.about("n1")).isEmpty();
       }
-      new ServerSocket(others.getPort(), 1, others.getAddress()).close();
+      new ServerSocket(otherAddress.getPort(), 1, otherAddress.getAddress()).close();
     }
   }
 
@@ -156,20 +157,21 @@ class PeersTest {
       out.writeInt(30 << 20);
     }
 
-    assertThat(isClosed(strangers.getFirst(), 5_000)).isTrue();
-    assertThat(isClosed(strangers.getLast(), 1)).isFalse();
+    assertThat(isClosed(clients.getFirst(), 5_000)).isTrue();
+    assertThat(isClosed(clients.getLast(), 1)).isFalse();
   }
 
   @Test
-  void a_node_does_not_answer_for_one_that_had_its_address() throws IOException {
-    try (var second = new Peers("n2", others, Map.of("n3", own), null, new Duties())) {
+  void a_node_rejects_requests_for_a_node_that_used_to_have_its_address() throws IOException {
+    try (var second =
+        new Peers("n2", otherAddress, Map.of("n3", localAddress), null, new Duties())) {
       assertThatThrownBy(() -> second.about("n3")).isInstanceOf(IOException.class);
       assertThat(second.presentNow()).isEmpty();
     }
   }
 
   @Test
-  void a_node_asks_another_one_again_on_the_same_connection() throws IOException {
+  void a_node_polls_a_peer_repeatedly_on_the_same_connection() throws IOException {
     try (var n2 = listenAsN2();
         Socket watch = awaitWatch(n2).socket) {
       for (int i = 0; i < 3; i++) {
@@ -186,7 +188,7 @@ class PeersTest {
   }
 
   @Test
-  void a_node_that_knows_no_watch_is_asked_on_new_connections() throws IOException {
+  void a_peer_that_does_not_support_watches_is_polled_on_new_connections() throws IOException {
     try (var n2 = listenAsN2()) {
       for (int i = 0; i < 3; i++) {
         Link watch = awaitWatch(n2);
@@ -197,11 +199,11 @@ class PeersTest {
   }
 
   @Test
-  void the_leader_says_whether_it_has_taken_an_entry() throws IOException {
+  void the_leader_reports_whether_it_has_accepted_an_entry() throws IOException {
     cluster = "c";
     var duties = new Duties();
     duties.name = "n2";
-    try (var second = new Peers("n2", others, members, null, duties)) {
+    try (var second = new Peers("n2", otherAddress, members, null, duties)) {
       await().atMost(Duration.ofSeconds(60)).until(() -> second.present().containsKey("n1"));
 
       assertThat(second.sendEntry("n1", new byte[3 << 20])).isEqualTo(Receipt.TAKEN);
@@ -211,11 +213,11 @@ class PeersTest {
   }
 
   @Test
-  void an_offered_entry_crosses_once_and_has_its_own_receipt() throws IOException {
+  void an_offered_entry_is_sent_once_and_has_its_own_receipt() throws IOException {
     cluster = "c";
     var duties = new Duties();
     duties.name = "n2";
-    try (var second = new Peers("n2", others, members, null, duties)) {
+    try (var second = new Peers("n2", otherAddress, members, null, duties)) {
       await().atMost(Duration.ofSeconds(60)).until(() -> second.present().containsKey("n1"));
       assertThat(second.offerEntry("n1", new byte[2])).as("without a connection").isFalse();
       second.sendEntry("n1", new byte[2]);
@@ -231,8 +233,8 @@ class PeersTest {
   }
 
   @Test
-  void a_node_answers_a_watch_again_and_again() throws IOException {
-    var link = new Link(new Socket(own.getAddress(), own.getPort()), null, true);
+  void a_node_responds_to_repeated_requests_on_a_watch() throws IOException {
+    var link = new Link(new Socket(localAddress.getAddress(), localAddress.getPort()), null, true);
     link.out.writeInt(MAGIC);
     ClusterFormats.OWN.write(link.out);
     link.out.writeUTF("n2");
@@ -243,14 +245,14 @@ class PeersTest {
       watch.begin(link, 60_000);
 
       for (int i = 0; i < 3; i++) {
-        assertThat(watch.ask()).extracting(Presence::node).isEqualTo("n1");
+        assertThat(watch.poll()).extracting(Presence::node).isEqualTo("n1");
       }
     }
   }
 
   private ServerSocket listenAsN2() throws IOException {
     cluster = "c";
-    var server = new ServerSocket(others.getPort(), 50, others.getAddress());
+    var server = new ServerSocket(otherAddress.getPort(), 50, otherAddress.getAddress());
     server.setSoTimeout(60_000);
     return server;
   }
@@ -288,11 +290,11 @@ class PeersTest {
   void a_long_name_is_refused_before_it_arrives() throws IOException {
     connect().writeShort(65_535);
 
-    assertThat(isClosed(strangers.getFirst(), 5_000)).isTrue();
+    assertThat(isClosed(clients.getFirst(), 5_000)).isTrue();
   }
 
   @Test
-  void an_announced_length_takes_no_memory() throws IOException {
+  void a_declared_length_allocates_no_memory_in_advance() throws IOException {
     var thread = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         var sender = new Socket(server.getInetAddress(), server.getLocalPort())) {
@@ -387,9 +389,9 @@ class PeersTest {
   }
 
   @Test
-  void only_a_node_whose_format_fits_can_send_entries() throws Exception {
+  void only_a_node_with_a_compatible_format_can_send_entries() throws Exception {
     sendEntry(new ClusterFormats(99, 1, 99), 1);
-    assertThat(isClosed(strangers.getFirst(), 60_000)).isTrue();
+    assertThat(isClosed(clients.getFirst(), 60_000)).isTrue();
     sendEntry(new ClusterFormats(ClusterFormats.OWN.written(), 1, 99), 2);
 
     assertThat(entries.poll(60, TimeUnit.SECONDS)).containsExactly(2);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class StartWatchTest {
   @Test
-  void a_removed_node_ends_even_if_a_library_swallows_the_interrupt(@TempDir Path data) {
+  void a_removed_node_exits_even_if_a_library_swallows_the_interrupt(@TempDir Path data) {
     var address = InetSocketAddress.createUnresolved("::1", 1);
     Roster roster = Roster.ofFounders(Map.of("a", address));
     var removed = new Membership(Membership.Phase.REMOVED, UUID.randomUUID(), "a", roster, "raft");

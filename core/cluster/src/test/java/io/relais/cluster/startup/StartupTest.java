@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 class StartupTest {
   private final ManualClock clock = new ManualClock();
-  private final Presence own = healthy("n1");
+  private final Presence localPresence = healthy("n1");
   private final Map<String, Presence> present = new HashMap<>();
   private final List<String> events = new ArrayList<>();
   private final CompletableFuture<Boolean> leaderResponse = new CompletableFuture<>();
@@ -48,7 +48,7 @@ class StartupTest {
             "n1",
             address,
             address,
-            own.roster(),
+            localPresence.roster(),
             null,
             null,
             Path.of("data"),
@@ -56,8 +56,8 @@ class StartupTest {
             0,
             null);
     var membership =
-        new Membership(phase, TestPresence.CLUSTER, "n1", own.roster(), Presence.OWN_LOG);
-    var claims = new AddressClaims(_ -> own, clock);
+        new Membership(phase, TestPresence.CLUSTER, "n1", localPresence.roster(), Presence.OWN_LOG);
+    var claims = new AddressClaims(_ -> localPresence, clock);
     PeerView peers =
         fake(
             PeerView.class,
@@ -74,7 +74,7 @@ class StartupTest {
             Startup.Node.class,
             method ->
                 switch (method) {
-                  case "presence" -> own;
+                  case "presence" -> localPresence;
                   case "catchUp", "mustReopen" -> false;
                   case "requireNoOtherCluster", "findCluster" -> null;
                   case "askLeader" -> record(method, leaderResponse);
@@ -159,7 +159,7 @@ class StartupTest {
   }
 
   @Test
-  void a_damaged_node_keeps_its_data_and_its_vote_until_the_leader_takes_the_vote()
+  void a_damaged_node_keeps_its_data_and_its_vote_until_the_leader_revokes_the_vote()
       throws Exception {
     present.put("n2", healthy("n2"));
     Startup startup = startup(Phase.DIFFERING);

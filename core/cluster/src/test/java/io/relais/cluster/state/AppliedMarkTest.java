@@ -51,7 +51,7 @@ class AppliedMarkTest {
   }
 
   @Test
-  void tables_count_only_if_they_end_with_a_whole_entry() throws IOException {
+  void tables_are_valid_only_if_they_end_with_a_complete_entry() throws IOException {
     long before = State.positionIn(tables);
     applier.apply(SECOND, entry(2), false, (_, _) -> {});
 
@@ -64,7 +64,7 @@ class AppliedMarkTest {
   }
 
   @Test
-  void an_entry_that_ends_the_node_is_known_at_the_next_start() throws IOException {
+  void an_entry_that_crashes_the_node_is_known_at_the_next_start() throws IOException {
     assertThatThrownBy(
             () ->
                 applier.apply(
@@ -83,7 +83,7 @@ class AppliedMarkTest {
   }
 
   @Test
-  void a_damaged_mark_says_nothing() throws IOException {
+  void a_damaged_mark_is_ignored() throws IOException {
     byte[] bytes = Files.readAllBytes(folder.resolve("tables"));
     bytes[15] ^= 1;
     Files.write(folder.resolve("tables"), bytes);

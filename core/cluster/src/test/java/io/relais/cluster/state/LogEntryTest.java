@@ -18,7 +18,7 @@ class LogEntryTest {
 
   /// If this test fails, read "Rolling upgrades" in CONTRIBUTING.md before you change the test.
   @Test
-  void the_head_of_format_2_never_changes() {
+  void the_header_of_format_2_never_changes() {
     assertThat(HexFormat.of().formatHex(entry))
         .isEqualTo(
             "02"

@@ -62,7 +62,7 @@ class MilestonesTest {
   }
 
   @Test
-  void a_damaged_file_of_terms_is_ignored(@TempDir Path data) throws IOException {
+  void a_damaged_terms_file_is_ignored(@TempDir Path data) throws IOException {
     Path file = Files.createDirectory(data.resolve("log")).resolve("terms");
     new ClusterHints(data).writeTerms(List.of(new Milestone(7, 601, 9_000)));
     Files.writeString(file, Files.readString(file).replace("601", "600"));

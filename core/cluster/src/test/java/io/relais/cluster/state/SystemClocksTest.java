@@ -8,19 +8,19 @@ class SystemClocksTest {
   private final SystemClocks clocks = new SystemClocks(0, 5_000);
 
   @Test
-  void a_clock_that_is_behind_does_not_count_as_the_first_after_a_start() {
+  void a_clock_that_is_behind_is_ignored_even_in_the_first_entry_after_startup() {
     assertThat(clocks.onEntry("n2", 200, 7)).isEqualTo(5_200);
   }
 
   @Test
-  void two_clocks_overrule_that_of_the_start() {
+  void two_node_clocks_override_the_clock_reading_from_startup() {
     clocks.onEntry("n1", 100, 1_100);
 
     assertThat(clocks.onEntry("n2", 200, 1_200)).isEqualTo(1_200);
   }
 
   @Test
-  void a_clock_that_is_behind_does_not_count() {
+  void a_clock_that_is_behind_is_ignored() {
     clocks.onEntry("n1", 100, 5_100);
 
     assertThat(clocks.onEntry("n2", 200, 7)).isEqualTo(5_200);

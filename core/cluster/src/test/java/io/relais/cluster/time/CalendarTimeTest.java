@@ -49,7 +49,7 @@ class CalendarTimeTest {
   }
 
   @Test
-  void a_conversion_follows_a_step_before_the_next_update() {
+  void a_conversion_reflects_a_clock_step_before_the_next_update() {
     restart(ofHours(4), ofHours(-4));
     Event event = record();
 
@@ -84,7 +84,7 @@ class CalendarTimeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"PT1H", "-PT1H", "P4383D", "-P4383D"})
-  void a_wrong_step_that_is_undone_leaves_all_times_correct(Duration error) {
+  void a_wrong_clock_step_that_is_undone_leaves_all_times_correct(Duration error) {
     Event before = record();
     run(ofDays(30));
 

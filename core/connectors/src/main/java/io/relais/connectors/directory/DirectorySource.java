@@ -48,7 +48,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
   private static final int WAITING_MAX = 1_000;
   private static final int THREADS = 8;
   private static final int NAME_LENGTH_MAX = 1_024;
-  private static final Duration BETWEEN_PROBES = Duration.ofSeconds(2);
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
 
   private static final Pattern IGNORED = Pattern.compile("[\\p{Z}\\p{C}\\p{M}]");
   private static final Logger LOG = LoggerFactory.getLogger(DirectorySource.class);
@@ -65,7 +65,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
   private final PasswordAttemptLimiter guesses = new PasswordAttemptLimiter();
   private final RememberedPasswords remembered = new RememberedPasswords();
   private final Interval warnings = new Interval(Clock.SYSTEM, Duration.ofSeconds(10));
-  private final AtomicBoolean isInDoubt = new AtomicBoolean(true);
+  private final AtomicBoolean needsProbe = new AtomicBoolean(true);
   private volatile @Nullable String problem;
 
   /// The most recently checked hash. Refusals that have no hash of their own check the password
@@ -97,10 +97,10 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
   private void probe() {
     try {
       while (true) {
-        if (isInDoubt.getAndSet(false) || problem != null) {
+        if (needsProbe.getAndSet(false) || problem != null) {
           probeOnce();
         }
-        Thread.sleep(BETWEEN_PROBES);
+        Thread.sleep(PROBE_INTERVAL);
       }
     } catch (InterruptedException e) {
       LOG.debug("Stopped probing {}", directory.remote().url());
@@ -145,7 +145,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       return;
     }
     login.await(); // must come first, so that the next step never runs on the loop
-    if (!workers.execute(login.address, login::ask)) {
+    if (!workers.execute(login.address, login::queryServer)) {
       waiting.giveBack(login.address, 1);
       login.next.complete(() -> reply.accept(STOPPING));
     }
@@ -169,7 +169,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       return;
     }
     var login = new Login(client, username, password, reply);
-    login.hashThenAnswer(() -> login.beginGuess() ? login.afterDecoy(refusal) : tooManyGuesses());
+    login.hashThenRespond(() -> login.beginGuess() ? login.afterDecoy(refusal) : tooManyGuesses());
   }
 
   private Answer tooManyGuesses() {
@@ -218,8 +218,8 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
     /// first.
     private final CompletableFuture<Runnable> next = new CompletableFuture<>();
 
-    private long who;
-    private long guess;
+    private long userDigest;
+    private long passwordDigest;
     private boolean isGuessing;
 
     Login(Client client, String username, byte @Nullable [] password, Reply reply) {
@@ -249,7 +249,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
                     if (step != null) {
                       step.run();
                     } else {
-                      isInDoubt.set(true);
+                      needsProbe.set(true);
                       reply.accept(
                           new Answer.Refuse(ReasonCode.SERVER_UNAVAILABLE, onFailure(failure)));
                     }
@@ -257,7 +257,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
     }
 
     /// Queries the server. Runs on a thread that may block.
-    void ask() {
+    void queryServer() {
       boolean isAnswered = false;
       try {
         isAnswered = !next.isDone() && next.complete(find());
@@ -273,25 +273,25 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
 
     private Runnable find() throws IOException {
       if (!reply.isWanted()) {
-        return () -> answer(Answer.LEFT);
+        return () -> respond(Answer.LEFT);
       }
       if (!beginGuess()) {
-        return () -> answer(tooManyGuesses());
+        return () -> respond(tooManyGuesses());
       }
       Finding found =
-          links.ask(link -> link.ask(username, clientId, password), () -> !next.isDone());
+          links.runQuery(link -> link.ask(username, clientId, password), () -> !next.isDone());
       if (found instanceof Finding.Wrong) {
         // count it now, so that a client cannot get a free guess by disconnecting early
         endGuess(true);
       }
       return switch (found) {
-        case Finding.Unknown unused -> () -> answer(Answer.ABSTAIN);
-        case Finding.Right right -> () -> answer(accepted(right.groups()));
+        case Finding.Unknown unused -> () -> respond(Answer.ABSTAIN);
+        case Finding.Right right -> () -> respond(accepted(right.groups()));
         case Finding.Wrong wrong ->
             () ->
-                hashThenAnswer(
+                hashThenRespond(
                     () -> afterDecoy(new Answer.Refuse(BAD_USER_NAME_OR_PASSWORD, wrong.why())));
-        case Finding.Stored stored -> () -> hashThenAnswer(() -> compare(stored));
+        case Finding.Stored stored -> () -> hashThenRespond(() -> compare(stored));
       };
     }
 
@@ -303,25 +303,26 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       if (wrongPasswordsMax == 0) {
         return true;
       }
-      who = guesses.digest(withoutSpelling(username), address);
-      guess = guesses.digest(password);
+      userDigest = guesses.digest(normalizeName(username), address);
+      passwordDigest = guesses.digest(password);
       long nowMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
       PasswordAttemptLimiter.Verdict verdict =
-          guesses.begin(who, address, guess, wrongPasswordsMax, nowMillis);
+          guesses.begin(userDigest, address, passwordDigest, wrongPasswordsMax, nowMillis);
       isGuessing = verdict == PasswordAttemptLimiter.Verdict.CHECK;
       return verdict != PasswordAttemptLimiter.Verdict.TOO_MANY;
     }
 
     /// Normalizes a user name. A server may treat all spellings of a name as the same user, so they
     /// share one limit.
-    private static String withoutSpelling(String name) {
+    private static String normalizeName(String name) {
       String lower = Normalizer.normalize(name, Normalizer.Form.NFKD).toLowerCase(Locale.ROOT);
       return IGNORED.matcher(lower).replaceAll("");
     }
 
-    void hashThenAnswer(Supplier<Answer> check) {
-      if (!passwords.execute(address, () -> answer(reply.isWanted() ? check.get() : Answer.LEFT))) {
-        answer(STOPPING);
+    void hashThenRespond(Supplier<Answer> check) {
+      if (!passwords.execute(
+          address, () -> respond(reply.isWanted() ? check.get() : Answer.LEFT))) {
+        respond(STOPPING);
       }
     }
 
@@ -384,7 +385,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
       return stored.format().matches(password, stored.hash(), stored.salt(), passwords);
     }
 
-    private void answer(Answer answer) {
+    private void respond(Answer answer) {
       endGuess(
           answer instanceof Answer.Refuse refuse && refuse.reason() == BAD_USER_NAME_OR_PASSWORD);
       reply.accept(answer);
@@ -393,7 +394,7 @@ public final class DirectorySource implements AuthenticationSource, AutoCloseabl
     private void endGuess(boolean wasWrong) {
       if (isGuessing) {
         isGuessing = false;
-        guesses.checked(who, address, guess, !wasWrong);
+        guesses.checked(userDigest, address, passwordDigest, !wasWrong);
       }
     }
   }

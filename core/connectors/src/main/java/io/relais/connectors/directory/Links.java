@@ -43,11 +43,11 @@ public final class Links<L> implements AutoCloseable {
   /// the server may have restarted.
   ///
   /// @param hasTime whether the login is still waiting, so that a retry is worthwhile
-  public <T> T ask(Step<L, T> query, BooleanSupplier hasTime) throws IOException {
+  public <T> T runQuery(Step<L, T> query, BooleanSupplier hasTime) throws IOException {
     L old = take();
     if (old != null) {
       try {
-        return ask(old, query);
+        return runQuery(old, query);
       } catch (IOException e) {
         closeIdle();
         if (!hasTime.getAsBoolean()) {
@@ -56,7 +56,7 @@ public final class Links<L> implements AutoCloseable {
         LOG.debug("An old connection to {} has failed, so Relais opens a new one", remote.url());
       }
     }
-    return ask(connect.apply(remote), query);
+    return runQuery(connect.apply(remote), query);
   }
 
   private @Nullable L take() {
@@ -69,7 +69,7 @@ public final class Links<L> implements AutoCloseable {
     return null;
   }
 
-  private <T> T ask(L link, Step<L, T> query) throws IOException {
+  private <T> T runQuery(L link, Step<L, T> query) throws IOException {
     T found;
     try {
       found = query.apply(link);

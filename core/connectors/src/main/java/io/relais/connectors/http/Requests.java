@@ -48,7 +48,7 @@ import tools.jackson.databind.node.MissingNode;
 /// Owner: the thread of its sink or webhook.
 public final class Requests implements HttpSender {
 
-  private static final int ANSWER_BYTES_MAX = 2 << 20;
+  private static final int RESPONSE_BYTES_MAX = 2 << 20;
 
   /// The status codes that mean that the content was refused. Web application firewalls respond
   /// with 403 or 406 to content that they block.
@@ -132,7 +132,7 @@ public final class Requests implements HttpSender {
             .header("Content-Type", contentType)
             .POST(HttpRequest.BodyPublishers.ofByteArray(body));
     addHeaders(request);
-    HttpResponse.BodyHandler<byte[]> bodyHandler = unused -> new Beginning();
+    HttpResponse.BodyHandler<byte[]> bodyHandler = unused -> new LimitedBodySubscriber();
     // The first connection of a client cannot be stale.
     var pending =
         client == null
@@ -265,7 +265,7 @@ public final class Requests implements HttpSender {
   }
 
   /// Reads a body up to the size limit, and then aborts the transfer.
-  private static final class Beginning implements HttpResponse.BodySubscriber<byte[]> {
+  private static final class LimitedBodySubscriber implements HttpResponse.BodySubscriber<byte[]> {
     private final CompletableFuture<byte[]> body = new CompletableFuture<>();
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private Flow.@Nullable Subscription subscription;
@@ -279,11 +279,11 @@ public final class Requests implements HttpSender {
     @Override
     public void onNext(List<ByteBuffer> buffers) {
       for (ByteBuffer buffer : buffers) {
-        byte[] part = new byte[Math.min(buffer.remaining(), ANSWER_BYTES_MAX - bytes.size())];
+        byte[] part = new byte[Math.min(buffer.remaining(), RESPONSE_BYTES_MAX - bytes.size())];
         buffer.get(part);
         bytes.writeBytes(part);
       }
-      if (bytes.size() == ANSWER_BYTES_MAX) {
+      if (bytes.size() == RESPONSE_BYTES_MAX) {
         onComplete();
         Objects.requireNonNull(subscription).cancel();
       }

@@ -25,11 +25,11 @@ public final class CachedPermissions {
   public record Limits(Duration cacheTime, long cacheBytes, Duration timeout) {}
 
   private static final class Cached {
-    final CompletableFuture<Permissions> answer = new CompletableFuture<>();
+    final CompletableFuture<Permissions> result = new CompletableFuture<>();
     final long generation; // the generation when the request was made
     final boolean isRefreshed; // whether this entry replaced one that had not expired
-    volatile long answeredNanos; // set before the future completes
-    volatile long untilNanos; // set before the future completes
+    volatile long completedNanos; // set before the future completes
+    volatile long expiryNanos; // set before the future completes
     volatile @Nullable CompletableFuture<Boolean> refresh;
     long bytes;
 
@@ -72,11 +72,11 @@ public final class CachedPermissions {
   }
 
   /// Returns the cached response, or requests it. Does not block.
-  CompletableFuture<Permissions> ask(TopicQuestion query, boolean isBackground) {
+  CompletableFuture<Permissions> getOrRequest(TopicQuestion query, boolean isBackground) {
     List<String> key = key(query);
     Cached known = validEntry(key, query);
     if (known != null) {
-      return known.answer;
+      return known.result;
     }
     var fresh = new Cached(generation, false);
     CompletableFuture<Permissions> response = requests.submit(query, bytes(key), isBackground);
@@ -85,13 +85,13 @@ public final class CachedPermissions {
     }
     entries.put(key, fresh);
     var unused = response.whenComplete((result, failure) -> complete(key, fresh, result, failure));
-    return fresh.answer;
+    return fresh.result;
   }
 
   /// @return the response, or null if it is neither cached nor already requested
   @Nullable CompletableFuture<Permissions> peek(TopicQuestion query) {
     Cached known = validEntry(key(query), query);
-    return known == null ? null : known.answer;
+    return known == null ? null : known.result;
   }
 
   /// Requests a cached response again, because it would deny an operation. The old response stays
@@ -106,8 +106,8 @@ public final class CachedPermissions {
     List<String> key = key(query);
     Cached old = validEntry(key, query);
     if (old == null
-        || !old.answer.isDone()
-        || old.isRefreshed && clock.nanos() - old.answeredNanos < REFRESH_PAUSE.toNanos()) {
+        || !old.result.isDone()
+        || old.isRefreshed && clock.nanos() - old.completedNanos < REFRESH_PAUSE.toNanos()) {
       return null;
     }
     CompletableFuture<Boolean> ended;
@@ -154,7 +154,7 @@ public final class CachedPermissions {
     return entry != null
             && entry.generation >= clearedUsers.getOrDefault(query.value("username"), 0L)
             && entry.generation >= clearedGeneration
-            && (!entry.answer.isDone() || clock.nanos() - entry.untilNanos < 0)
+            && (!entry.result.isDone() || clock.nanos() - entry.expiryNanos < 0)
         ? entry
         : null;
   }
@@ -163,18 +163,18 @@ public final class CachedPermissions {
       List<String> key, Cached entry, @Nullable Permissions result, @Nullable Throwable failure) {
     if (result == null) {
       keep(key, entry, 0, FAILURES_KEPT);
-      entry.answer.completeExceptionally(failure);
+      entry.result.completeExceptionally(failure);
     } else {
       keep(key, entry, result.bytes(), limits.cacheTime);
-      entry.answer.complete(result);
+      entry.result.complete(result);
     }
   }
 
   private synchronized void keep(
       List<String> key, Cached entry, long responseBytes, Duration time) {
     long now = clock.nanos();
-    entry.answeredNanos = now;
-    entry.untilNanos = now + time.toNanos();
+    entry.completedNanos = now;
+    entry.expiryNanos = now + time.toNanos();
     if (entries.get(key) != entry) {
       return; // the entry was requested before a clear
     }
@@ -182,7 +182,7 @@ public final class CachedPermissions {
     Cached before = byAge.putLast(key, entry);
     bytes += entry.bytes - (before == null ? 0 : before.bytes);
     while (!byAge.isEmpty()
-        && (bytes > limits.cacheBytes || now - byAge.firstEntry().getValue().untilNanos >= 0)) {
+        && (bytes > limits.cacheBytes || now - byAge.firstEntry().getValue().expiryNanos >= 0)) {
       Map.Entry<List<String>, Cached> oldest = byAge.pollFirstEntry();
       bytes -= oldest.getValue().bytes;
       entries.remove(oldest.getKey(), oldest.getValue());

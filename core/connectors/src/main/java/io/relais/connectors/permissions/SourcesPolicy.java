@@ -30,45 +30,45 @@ public record SourcesPolicy(List<CachedPermissions> sources, Policy.Verdict noMa
   @Override
   public Verdict mayPublish(
       Client client, String topic, int qos, boolean retain, Consumer<Verdict> later) {
-    return ask(new TopicQuestion(client, true, DelayedTopic.inner(topic), qos, retain), later);
+    return evaluate(new TopicQuestion(client, true, DelayedTopic.inner(topic), qos, retain), later);
   }
 
   @Override
   public Verdict maySubscribe(Client client, String filter, int qos, Consumer<Verdict> later) {
-    return ask(new TopicQuestion(client, false, filter, qos, false), later);
+    return evaluate(new TopicQuestion(client, false, filter, qos, false), later);
   }
 
-  private Verdict ask(TopicQuestion query, Consumer<Verdict> later) {
+  private Verdict evaluate(TopicQuestion query, Consumer<Verdict> later) {
     var lookup = new Lookup(query, later);
     return query.client().grant().rules() != null
         ? lookup.decidedBy(
             "the acl from the client's login, which replaces authorization.sources,", Verdict.ALLOW)
-        : lookup.ask(0);
+        : lookup.evaluate(0);
   }
 
   /// The progress of one query through the sources.
   ///
   /// Owner: one thread at a time.
   private final class Lookup {
-    private final TopicQuestion question;
+    private final TopicQuestion query;
     private final Consumer<Verdict> later;
     private final boolean isBackground;
     private boolean mayRefresh;
     private int cachedSources; // a bit for each source whose response came from its cache
 
     Lookup(TopicQuestion query, Consumer<Verdict> later) {
-      this.question = query;
+      this.query = query;
       this.later = later;
       isBackground = later instanceof BackgroundCheck;
       mayRefresh = !isBackground;
     }
 
-    Verdict ask(int index) {
+    Verdict evaluate(int index) {
       if (index == sources.size()) {
         return conclude("no source has a rule for it, and authorization.no-match", noMatch);
       }
       CachedPermissions source = sources.get(index);
-      CompletableFuture<Permissions> cached = source.peek(question);
+      CompletableFuture<Permissions> cached = source.peek(query);
       if (cached != null && cached.isDone()) {
         cachedSources |= 1 << index;
         return decide(index, cached);
@@ -76,7 +76,7 @@ public record SourcesPolicy(List<CachedPermissions> sources, Policy.Verdict noMa
       if (BackgroundCheck.CACHE_ONLY.equals(later)) {
         return Verdict.FAILED;
       }
-      CompletableFuture<Permissions> response = source.ask(question, isBackground);
+      CompletableFuture<Permissions> response = source.getOrRequest(query, isBackground);
       return after(response, () -> decide(index, response));
     }
 
@@ -85,10 +85,10 @@ public record SourcesPolicy(List<CachedPermissions> sources, Policy.Verdict noMa
       if (response.isCompletedExceptionally()) {
         return decidedBy(name + " (" + response.exceptionNow().getMessage() + ")", Verdict.FAILED);
       }
-      return switch (response.resultNow().decide(question)) {
+      return switch (response.resultNow().decide(query)) {
         case ALLOW -> conclude(name, Verdict.ALLOW);
         case DENY -> conclude(name, Verdict.DENY);
-        case IGNORE -> ask(index + 1);
+        case IGNORE -> evaluate(index + 1);
       };
     }
 
@@ -100,12 +100,12 @@ public record SourcesPolicy(List<CachedPermissions> sources, Policy.Verdict noMa
       CompletableFuture<?>[] refreshes =
           IntStream.range(0, sources.size())
               .filter(index -> (cachedSources & (1 << index)) != 0)
-              .mapToObj(index -> sources.get(index).refresh(question))
+              .mapToObj(index -> sources.get(index).refresh(query))
               .filter(Objects::nonNull)
               .toArray(CompletableFuture<?>[]::new);
       return refreshes.length == 0
           ? decidedBy(source, verdict)
-          : after(CompletableFuture.allOf(refreshes), () -> ask(0));
+          : after(CompletableFuture.allOf(refreshes), () -> evaluate(0));
     }
 
     private Verdict after(CompletableFuture<?> awaited, Supplier<Verdict> next) {

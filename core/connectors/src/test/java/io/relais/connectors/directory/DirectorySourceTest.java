@@ -95,7 +95,7 @@ class DirectorySourceTest {
   }
 
   @Test
-  void a_flood_gets_few_connections_and_leaves_room_for_other_addresses() {
+  void a_login_flood_uses_few_connections_and_does_not_block_other_addresses() {
     var serverResponse = new CompletableFuture<Finding>();
     try (var source = source(_ -> serverResponse.join())) {
       List<CompletableFuture<Answer>> flood = new ArrayList<>();
@@ -140,7 +140,7 @@ class DirectorySourceTest {
   }
 
   @Test
-  void guesses_for_many_other_names_do_not_make_the_limit_forget() {
+  void guesses_for_many_other_names_do_not_reset_the_limit() {
     try (var source = source(_ -> new Finding.Wrong("wrong password"))) {
       List.of("a", "b", "c").forEach(guess -> login(source, "192.0.2.1", "ann", guess).join());
 
@@ -159,7 +159,7 @@ class DirectorySourceTest {
   }
 
   @Test
-  void a_right_password_is_hashed_once_and_a_wrong_one_each_time() {
+  void a_correct_password_is_hashed_once_and_a_wrong_one_each_time() {
     var ann = new Finding.Stored(AUTO, Passwords.hash("secret"), "");
     try (var source = source(_ -> ann)) {
       List<Boolean> accepted =
@@ -174,7 +174,7 @@ class DirectorySourceTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"hash", "salt", "user"})
-  void a_remembered_password_is_void_when_the_directory_changes(String changed) {
+  void a_cached_password_is_invalidated_when_the_directory_changes(String changed) {
     var ann = new AtomicReference<Finding>(new Finding.Stored(PLAIN, "secret1", "1"));
     try (var source = source(_ -> Objects.requireNonNull(ann.get()))) {
       assertThat(reason(login(source, "192.0.2.1", "ann", "secret"))).isEqualTo(ReasonCode.SUCCESS);
@@ -192,7 +192,7 @@ class DirectorySourceTest {
   }
 
   @Test
-  void an_unknown_user_costs_a_hash_too_and_does_not_get_in_with_it() {
+  void an_unknown_user_also_costs_a_hash_check_but_is_refused() {
     var ann = new Finding.Stored(AUTO, Passwords.hash("secret"), "");
     try (var source = source(name -> name.equals("ann") ? ann : new Finding.Unknown())) {
       assertThat(reason(login(source, "192.0.2.1", "ann", "secret"))).isEqualTo(ReasonCode.SUCCESS);

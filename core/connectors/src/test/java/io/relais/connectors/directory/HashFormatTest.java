@@ -44,7 +44,7 @@ class HashFormatTest {
   }
 
   @Test
-  void bcrypt_reads_72_bytes_as_it_does_elsewhere() {
+  void bcrypt_uses_only_the_first_72_bytes_like_other_implementations() {
     var format = new HashFormat(Algorithm.AUTO, SaltPosition.SUFFIX, 1);
     String hash = "$2b$04$abcdefghijklmnopqrstuubzadhGtS2zEF.gu0yd0opP6cVzb.e0i";
 

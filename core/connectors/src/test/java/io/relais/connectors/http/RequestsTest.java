@@ -34,7 +34,7 @@ class RequestsTest {
         "429 | 1583056800000 | PT1H",
         "429 | 99999999999999999999999 | PT1H"
       })
-  void the_pause_is_what_the_server_asks_for_by_its_own_clock_up_to_an_hour(
+  void the_pause_follows_retry_after_by_the_server_clock_up_to_an_hour(
       int status, String retryAfter, Duration pause) {
     assertThatThrownBy(() -> outcome(status, retryAfter))
         .hasMessage("status " + status)
@@ -44,13 +44,14 @@ class RequestsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "0", "-5", "soon", "NaN", "Sun, 01 Mar 2020 09:00:00 GMT"})
-  void a_header_without_a_pause_leaves_the_usual_one(String retryAfter) {
+  void an_unusable_retry_after_header_keeps_the_default_backoff(String retryAfter) {
     assertThatThrownBy(() -> outcome(429, retryAfter)).isExactlyInstanceOf(IOException.class);
   }
 
   @ParameterizedTest
   @CsvSource({"400, SOME_ITEMS", "403, PERMISSION", "413, SIZE"})
-  void a_refusal_says_what_may_be_at_fault(int status, Bisector.Fault fault) throws IOException {
+  void the_status_of_a_refusal_determines_the_suspected_fault(int status, Bisector.Fault fault)
+      throws IOException {
     assertThat(outcome(status, "")).isEqualTo(new Bisector.Refused("status " + status, fault));
   }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class PermissionRequestsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final TopicQuestion QUESTION =
+  private static final TopicQuestion QUERY =
       new TopicQuestion(Client.unknown("a", new InetSocketAddress(0)), true, "t", 1, false);
 
   private final ManualClock clock = new ManualClock();
@@ -59,11 +59,11 @@ class PermissionRequestsTest {
           clock);
 
   private List<CompletableFuture<Permissions>> submit(int count, boolean isBackground) {
-    return Stream.generate(() -> requests.submit(QUESTION, 1, isBackground)).limit(count).toList();
+    return Stream.generate(() -> requests.submit(QUERY, 1, isBackground)).limit(count).toList();
   }
 
   @Test
-  void background_requests_have_their_own_turn_and_outlast_an_overload() {
+  void background_requests_are_scheduled_separately_and_survive_an_overload() {
     var waiting = submit(3_000, false);
     var background = submit(16, true);
 

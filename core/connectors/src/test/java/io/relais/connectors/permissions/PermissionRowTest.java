@@ -97,7 +97,7 @@ class PermissionRowTest {
     ", u/${username}/x, u/ann/x, false, true",
     "ann, $SYS/${username}-%c, $SYS/ann-pump-7, true, true"
   })
-  void a_value_never_widens_an_allow_row_and_never_escapes_a_deny_row(
+  void a_placeholder_value_never_widens_an_allow_row_or_bypasses_a_deny_row(
       String username, String filter, String topic, boolean isAllowed, boolean isDenied) {
     Client client = Client.unknown("pump-7", new InetSocketAddress(0)).withUsername(username);
     var query = new TopicQuestion(client, true, topic, 1, false);

@@ -30,8 +30,8 @@ class SourcesPolicyTest {
 
   private final ManualClock clock = new ManualClock();
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-  private final List<Verdict> late = new ArrayList<>();
-  private final Map<String, Permissions> answers =
+  private final List<Verdict> lateVerdicts = new ArrayList<>();
+  private final Map<String, Permissions> responses =
       new HashMap<>(Map.of("first", Decision.IGNORE, "second", Decision.ALLOW));
   private final CachedPermissions first = source("first", 1_000);
   private final SourcesPolicy policy =
@@ -47,7 +47,7 @@ class SourcesPolicyTest {
 
           @Override
           public Permissions fetch(TopicQuestion query) throws IOException {
-            return Optional.ofNullable(answers.get(name))
+            return Optional.ofNullable(responses.get(name))
                 .orElseThrow(() -> new IOException("it is away"));
           }
 
@@ -62,73 +62,73 @@ class SourcesPolicyTest {
         clock);
   }
 
-  private Verdict ask(String topic) {
-    return policy.mayPublish(ANN, topic, 1, false, late::add);
+  private Verdict checkPublish(String topic) {
+    return policy.mayPublish(ANN, topic, 1, false, lateVerdicts::add);
   }
 
-  private void work() {
+  private void runTasks() {
     while (!tasks.isEmpty()) {
       tasks.poll().run();
     }
   }
 
-  private Verdict answer(String topic) {
-    assertThat(ask(topic)).isEqualTo(Verdict.LATER);
-    work();
-    return late.getLast();
+  private Verdict awaitVerdict(String topic) {
+    assertThat(checkPublish(topic)).isEqualTo(Verdict.LATER);
+    runTasks();
+    return lateVerdicts.getLast();
   }
 
   @Test
-  void one_request_serves_all_until_its_answer_is_old() {
-    ask("t");
-    answer("$delayed/1/t");
-    assertThat(late).containsExactly(Verdict.ALLOW, Verdict.ALLOW);
-    answers.put("second", Decision.IGNORE);
+  void one_request_serves_all_checks_until_its_response_expires() {
+    checkPublish("t");
+    awaitVerdict("$delayed/1/t");
+    assertThat(lateVerdicts).containsExactly(Verdict.ALLOW, Verdict.ALLOW);
+    responses.put("second", Decision.IGNORE);
     clock.advance(Duration.ofSeconds(59));
-    assertThat(ask("t")).isEqualTo(Verdict.ALLOW);
+    assertThat(checkPublish("t")).isEqualTo(Verdict.ALLOW);
     assertThat(first.requests()).isOne();
     clock.advance(Duration.ofSeconds(1));
-    assertThat(answer("t")).isEqualTo(Verdict.DENY);
+    assertThat(awaitVerdict("t")).isEqualTo(Verdict.DENY);
   }
 
   @Test
-  void a_failure_is_no_decision_and_does_not_reach_the_next_source() {
-    answers.remove("first");
-    assertThat(answer("t")).isEqualTo(Verdict.FAILED);
+  void a_failure_is_not_a_decision_and_does_not_fall_through_to_the_next_source() {
+    responses.remove("first");
+    assertThat(awaitVerdict("t")).isEqualTo(Verdict.FAILED);
     assertThat(first.problem()).isEqualTo("it is away");
-    answers.put("first", Decision.DENY);
+    responses.put("first", Decision.DENY);
     clock.advance(Duration.ofSeconds(1));
-    assertThat(answer("t")).isEqualTo(Verdict.DENY);
+    assertThat(awaitVerdict("t")).isEqualTo(Verdict.DENY);
     clock.advance(Duration.ofMinutes(1));
     assertThat(first.problem()).isNull();
   }
 
   @Test
-  void the_oldest_answers_make_room_and_none_outlasts_a_clear() {
-    List.of("a", "b", "c").forEach(this::answer);
-    assertThat(ask("b")).isEqualTo(Verdict.ALLOW);
-    assertThat(ask("a")).isEqualTo(Verdict.LATER);
+  void the_oldest_responses_are_evicted_and_none_survives_clearing_the_cache() {
+    List.of("a", "b", "c").forEach(this::awaitVerdict);
+    assertThat(checkPublish("b")).isEqualTo(Verdict.ALLOW);
+    assertThat(checkPublish("a")).isEqualTo(Verdict.LATER);
     first.clear();
-    work();
-    assertThat(ask("a")).isEqualTo(Verdict.LATER);
+    runTasks();
+    assertThat(checkPublish("a")).isEqualTo(Verdict.LATER);
   }
 
   @Test
-  void questions_fail_if_too_many_wait_or_the_source_is_silent_for_its_timeout() {
+  void checks_fail_if_too_many_are_pending_or_the_source_times_out() {
     String large = "x".repeat(60_000);
-    assertThat(IntStream.range(0, 300).mapToObj(i -> ask(large + i)))
+    assertThat(IntStream.range(0, 300).mapToObj(i -> checkPublish(large + i)))
         .startsWith(Verdict.LATER)
         .endsWith(Verdict.FAILED);
 
     clock.advance(Duration.ofSeconds(6));
-    work();
+    runTasks();
 
-    assertThat(late).containsOnly(Verdict.FAILED);
+    assertThat(lateVerdicts).containsOnly(Verdict.FAILED);
     assertThat(first.requests()).isZero();
-    assertThat(answer(large)).isEqualTo(Verdict.ALLOW);
+    assertThat(awaitVerdict(large)).isEqualTo(Verdict.ALLOW);
   }
 
-  private void workAt40RequestsPerSecond() {
+  private void runTasksAt40PerSecond() {
     while (!tasks.isEmpty()) {
       clock.advance(Duration.ofMillis(25));
       tasks.poll().run();
@@ -136,37 +136,37 @@ class SourcesPolicyTest {
   }
 
   @Test
-  void time_in_the_queue_of_a_responding_source_is_no_timeout_but_ends_after_a_minute() {
-    answers.put("first", Decision.ALLOW);
-    IntStream.range(0, 2_500).forEach(i -> ask("t" + i));
+  void a_queued_request_waits_up_to_a_minute_while_the_source_keeps_responding() {
+    responses.put("first", Decision.ALLOW);
+    IntStream.range(0, 2_500).forEach(i -> checkPublish("t" + i));
 
-    workAt40RequestsPerSecond();
+    runTasksAt40PerSecond();
 
-    assertThat(late.subList(0, 2_400)).containsOnly(Verdict.ALLOW);
-    assertThat(late.subList(2_400, 2_500)).containsOnly(Verdict.FAILED);
+    assertThat(lateVerdicts.subList(0, 2_400)).containsOnly(Verdict.ALLOW);
+    assertThat(lateVerdicts.subList(2_400, 2_500)).containsOnly(Verdict.FAILED);
   }
 
   @ParameterizedTest
   @CsvSource({"first, DENY", "first, IGNORE", "second, IGNORE"})
   void a_cached_denial_is_refreshed_before_it_applies(String granting, Decision before) {
-    answers.putAll(Map.of("first", before, "second", Decision.IGNORE));
-    assertThat(answer("t")).isEqualTo(Verdict.DENY);
+    responses.putAll(Map.of("first", before, "second", Decision.IGNORE));
+    assertThat(awaitVerdict("t")).isEqualTo(Verdict.DENY);
     assertThat(first.requests()).isOne();
 
-    answers.put(granting, Decision.ALLOW);
+    responses.put(granting, Decision.ALLOW);
 
-    assertThat(answer("t")).isEqualTo(Verdict.ALLOW);
-    assertThat(ask("t")).isEqualTo(Verdict.ALLOW);
+    assertThat(awaitVerdict("t")).isEqualTo(Verdict.ALLOW);
+    assertThat(checkPublish("t")).isEqualTo(Verdict.ALLOW);
   }
 
   @Test
   void a_client_that_keeps_being_denied_causes_one_request_per_second() {
-    answers.put("first", Decision.DENY);
-    answer("t");
+    responses.put("first", Decision.DENY);
+    awaitVerdict("t");
 
     for (int i = 0; i < 1_000; i++) {
-      ask("t");
-      work();
+      checkPublish("t");
+      runTasks();
       clock.advance(Duration.ofMillis(10));
     }
 
@@ -174,13 +174,13 @@ class SourcesPolicyTest {
   }
 
   @Test
-  void many_denied_clients_share_a_limit_that_spares_the_first_refresh() {
-    answers.put("first", Decision.DENY);
+  void denied_clients_share_a_rate_limit_that_exempts_the_first_refresh() {
+    responses.put("first", Decision.DENY);
     var largeCachePolicy = new SourcesPolicy(List.of(source("first", 1 << 20)), Verdict.DENY);
     for (int round = 0; round < 4; round++) {
       IntStream.range(0, 100)
-          .forEach(i -> largeCachePolicy.mayPublish(ANN, "t" + i, 1, false, late::add));
-      work();
+          .forEach(i -> largeCachePolicy.mayPublish(ANN, "t" + i, 1, false, lateVerdicts::add));
+      runTasks();
       clock.advance(Duration.ofSeconds(1));
     }
 
@@ -190,10 +190,10 @@ class SourcesPolicyTest {
 
   @Test
   void a_background_check_accepts_a_cached_denial_and_a_will_causes_no_request() {
-    answers.put("first", Decision.DENY);
-    answer("t");
+    responses.put("first", Decision.DENY);
+    awaitVerdict("t");
 
-    assertThat(policy.mayPublish(ANN, "t", 1, false, new BackgroundCheck(late::add)))
+    assertThat(policy.mayPublish(ANN, "t", 1, false, new BackgroundCheck(lateVerdicts::add)))
         .isEqualTo(Verdict.DENY);
     assertThat(policy.mayPublish(ANN, "other", 1, false, BackgroundCheck.CACHE_ONLY))
         .isEqualTo(Verdict.FAILED);
@@ -202,35 +202,35 @@ class SourcesPolicyTest {
 
   @Test
   void clearing_a_user_affects_shared_entries_and_running_requests_but_no_other_user() {
-    answer("t");
-    ask("running");
+    awaitVerdict("t");
+    checkPublish("running");
 
     first.clear("ann");
-    work();
+    runTasks();
 
-    assertThat(policy.mayPublish(ANN.withUsername("bob"), "t", 1, false, late::add))
+    assertThat(policy.mayPublish(ANN.withUsername("bob"), "t", 1, false, lateVerdicts::add))
         .isEqualTo(Verdict.ALLOW);
-    assertThat(Stream.of("t", "running").map(this::ask)).containsOnly(Verdict.LATER);
+    assertThat(Stream.of("t", "running").map(this::checkPublish)).containsOnly(Verdict.LATER);
   }
 
   @Test
   void a_cleared_user_stays_cleared_however_many_users_follow() {
-    answer("t");
+    awaitVerdict("t");
 
     first.clear("ann");
     IntStream.range(0, CachedPermissions.CLEARED_USERS_MAX).forEach(i -> first.clear("u" + i));
 
-    assertThat(ask("t")).isEqualTo(Verdict.LATER);
+    assertThat(checkPublish("t")).isEqualTo(Verdict.LATER);
   }
 
   @Test
   void a_denial_stands_if_its_refresh_fails() {
-    answers.put("first", Decision.DENY);
-    answer("t");
-    answers.remove("first");
+    responses.put("first", Decision.DENY);
+    awaitVerdict("t");
+    responses.remove("first");
 
-    assertThat(answer("t")).isEqualTo(Verdict.DENY);
-    assertThat(ask("t")).isEqualTo(Verdict.DENY);
+    assertThat(awaitVerdict("t")).isEqualTo(Verdict.DENY);
+    assertThat(checkPublish("t")).isEqualTo(Verdict.DENY);
   }
 
   @ParameterizedTest
@@ -282,7 +282,7 @@ class SourcesPolicyTest {
 
   @ParameterizedTest
   @CsvSource({"no, all, a, permission", "deny, pubsub, a, action", "deny, all,, topic"})
-  void a_row_that_is_not_understood_is_not_skipped(
+  void an_invalid_row_is_an_error_instead_of_being_skipped(
       String permission, String action, String filter, String invalidColumn) {
     assertThatThrownBy(() -> new PermissionRow(permission, action, filter, null, null))
         .hasMessageStartingWith("a rule has the " + invalidColumn);
@@ -297,7 +297,8 @@ class SourcesPolicyTest {
     "allow, acme/#, ALLOW",
     "allow, ${mountpoint}acme/#, IGNORE"
   })
-  void the_rows_of_a_tenant(String permission, String filter, Decision expected) {
+  void for_a_tenant_allow_rows_match_the_full_topic_and_deny_rows_also_the_relative_one(
+      String permission, String filter, Decision expected) {
     var rows =
         new Permissions.Rows(List.of(new PermissionRow(permission, "all", filter, null, null)));
     assertThat(

@@ -104,10 +104,10 @@ public final class Birth {
           ? numbers(type - ARRAY, bytes)
           : null;
     }
-    return value instanceof Long bits ? whole(type, bits) : value;
+    return value instanceof Long bits ? toInteger(type, bits) : value;
   }
 
-  private static Number whole(int type, long bits) {
+  private static Number toInteger(int type, long bits) {
     return switch (type) {
       case 1 -> (long) (byte) bits;
       case 2 -> (long) (short) bits;
@@ -128,7 +128,7 @@ public final class Birth {
           switch (type) {
             case 9 -> ProtoReader.decimal(from.getFloat(at));
             case 10 -> from.getDouble(at);
-            default -> whole(type, from.getLong(at));
+            default -> toInteger(type, from.getLong(at));
           });
     }
     return numbers;

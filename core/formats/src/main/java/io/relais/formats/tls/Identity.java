@@ -106,7 +106,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
           "%s: the private key is damaged, or does not match the certificate, which is for %s"
               .formatted(file, algorithm));
     }
-    if (!areOnePair(key, publicKey, certificateFile)) {
+    if (!isKeyPair(key, publicKey, certificateFile)) {
       throw new IOException(
           "%s: the key does not match the first certificate in %s, which is for %s"
               .formatted(file, certificateFile, certificate.getSubjectX500Principal()));
@@ -114,7 +114,7 @@ public record Identity(PrivateKey key, List<X509Certificate> chain) {
     return key;
   }
 
-  private static boolean areOnePair(PrivateKey key, PublicKey publicKey, TlsFile file)
+  private static boolean isKeyPair(PrivateKey key, PublicKey publicKey, TlsFile file)
       throws IOException {
     if (key instanceof RSAKey rsaKey && publicKey instanceof RSAKey other) {
       return rsaKey.getModulus().equals(other.getModulus());

@@ -65,18 +65,19 @@ public final class Pem {
                 .formatted(file, block.der.length, KEY_BYTES_MAX));
       }
       return block.label.startsWith("ENCRYPTED")
-          ? EncryptedKey.ofPkcs8(file, block.der, required(file, password))
+          ? EncryptedKey.ofPkcs8(file, block.der, requirePassword(file, password))
           : block;
     }
     // An encrypted key in a legacy format has headers, so the BLOCK pattern does not match it.
     if (SavedText.lenient(file.bytes()).contains("Proc-Type: 4,ENCRYPTED")) {
-      return EncryptedKey.ofOldFormat(file, required(file, password));
+      return EncryptedKey.ofOldFormat(file, requirePassword(file, password));
     }
     throw new IOException(
         file + ": contains no private key (expected -----BEGIN PRIVATE KEY-----, or DER)");
   }
 
-  private static String required(TlsFile file, @Nullable String password) throws IOException {
+  private static String requirePassword(TlsFile file, @Nullable String password)
+      throws IOException {
     if (Pem.class.getResource("/org/bouncycastle/openssl/PEMParser.class") == null) {
       throw new IOException(
           file

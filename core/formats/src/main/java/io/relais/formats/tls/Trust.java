@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: immutable.
 public final class Trust extends X509ExtendedTrustManager {
-  private final X509ExtendedTrustManager checking;
+  private final X509ExtendedTrustManager delegate;
   private final boolean anyHost;
 
   private Trust(X509ExtendedTrustManager delegate, boolean anyHost) {
-    this.checking = delegate;
+    this.delegate = delegate;
     this.anyHost = anyHost;
   }
 
@@ -58,12 +58,12 @@ public final class Trust extends X509ExtendedTrustManager {
 
   /// Returns a trust manager that verifies everything except the host name.
   public Trust forAnyHost() {
-    return new Trust(checking, true);
+    return new Trust(delegate, true);
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String kind) throws CertificateException {
-    checking.checkServerTrusted(chain, kind);
+    delegate.checkServerTrusted(chain, kind);
   }
 
   @Override
@@ -71,7 +71,7 @@ public final class Trust extends X509ExtendedTrustManager {
       throws CertificateException {
     SSLSession session = socket instanceof SSLSocket secure ? secure.getHandshakeSession() : null;
     if (!checkedHere(chain, kind, session)) {
-      checking.checkServerTrusted(chain, kind, socket);
+      delegate.checkServerTrusted(chain, kind, socket);
     }
   }
 
@@ -79,7 +79,7 @@ public final class Trust extends X509ExtendedTrustManager {
   public void checkServerTrusted(X509Certificate[] chain, String kind, @Nullable SSLEngine engine)
       throws CertificateException {
     if (!checkedHere(chain, kind, engine == null ? null : engine.getHandshakeSession())) {
-      checking.checkServerTrusted(chain, kind, engine);
+      delegate.checkServerTrusted(chain, kind, engine);
     }
   }
 
@@ -88,13 +88,13 @@ public final class Trust extends X509ExtendedTrustManager {
       throws CertificateException {
     String host = session == null ? null : session.getPeerHost();
     if (anyHost) {
-      checking.checkServerTrusted(chain, kind);
+      delegate.checkServerTrusted(chain, kind);
       return true;
     }
     if (host == null || !HostNames.isUnusual(host)) {
       return false;
     }
-    checking.checkServerTrusted(chain, kind);
+    delegate.checkServerTrusted(chain, kind);
     if (!HostNames.isFor(chain[0], host)) {
       throw new CertificateException("No subject alternative DNS name matching " + host + " found");
     }
@@ -103,23 +103,23 @@ public final class Trust extends X509ExtendedTrustManager {
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String kind) throws CertificateException {
-    checking.checkClientTrusted(chain, kind);
+    delegate.checkClientTrusted(chain, kind);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String kind, @Nullable Socket socket)
       throws CertificateException {
-    checking.checkClientTrusted(chain, kind, socket);
+    delegate.checkClientTrusted(chain, kind, socket);
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String kind, @Nullable SSLEngine engine)
       throws CertificateException {
-    checking.checkClientTrusted(chain, kind, engine);
+    delegate.checkClientTrusted(chain, kind, engine);
   }
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return checking.getAcceptedIssuers();
+    return delegate.getAcceptedIssuers();
   }
 }

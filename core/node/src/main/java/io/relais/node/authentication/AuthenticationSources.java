@@ -38,19 +38,19 @@ import org.slf4j.LoggerFactory;
 /// Owner: one thread at a time may change the sources.
 public final class AuthenticationSources implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AuthenticationSources.class);
-  private static final Duration UNTIL_CLOSED = Duration.ofSeconds(30);
+  private static final Duration CLOSE_DELAY = Duration.ofSeconds(30);
 
   /// The part of a configuration that determines the sources.
   ///
   /// @param listeners the settings of each listener, keyed by listener name
-  record Wanted(AuthenticationConfiguration shared, Map<String, OfListener> listeners) {
+  record SourceSettings(AuthenticationConfiguration shared, Map<String, OfListener> listeners) {
     record OfListener(List<String> sources, @Nullable Path passwordFile) {
-      boolean asks(AuthenticationSource source) {
+      boolean uses(AuthenticationSource source) {
         return ListenerConfiguration.asks(sources, source.name());
       }
     }
 
-    static Wanted of(Configuration configuration) {
+    static SourceSettings of(Configuration configuration) {
       Map<String, OfListener> listeners = new LinkedHashMap<>();
       configuration
           .listeners()
@@ -59,7 +59,7 @@ public final class AuthenticationSources implements AutoCloseable {
                   listeners.put(
                       listener.name(),
                       new OfListener(listener.userSources(), listener.passwordFile())));
-      return new Wanted(configuration.authentication(), listeners);
+      return new SourceSettings(configuration.authentication(), listeners);
     }
 
     Set<Path> passwordFiles() {
@@ -73,11 +73,11 @@ public final class AuthenticationSources implements AutoCloseable {
 
   /// The sources of one configuration.
   private record Opened(
-      Wanted wanted,
+      SourceSettings settings,
       Map<Path, PasswordFile> files,
       List<AuthenticationSource> following,
       List<AutoCloseable> closeables) {
-    static Opened of(Wanted settings, SourceOpener opener) throws IOException {
+    static Opened of(SourceSettings settings, SourceOpener opener) throws IOException {
       List<AutoCloseable> closeables = new ArrayList<>();
       Map<Path, PasswordFile> files = new HashMap<>();
       for (Path path : settings.passwordFiles()) {
@@ -94,8 +94,8 @@ public final class AuthenticationSources implements AutoCloseable {
     }
 
     List<AuthenticationSource> following(String listener) {
-      Wanted.OfListener of = wanted.listeners.get(listener);
-      return following.stream().filter(source -> of != null && of.asks(source)).toList();
+      SourceSettings.OfListener of = settings.listeners.get(listener);
+      return following.stream().filter(source -> of != null && of.uses(source)).toList();
     }
   }
 
@@ -118,7 +118,7 @@ public final class AuthenticationSources implements AutoCloseable {
     this.first = first;
     this.opener = opener;
     this.passwords = opener.passwords();
-    this.opened = Opened.of(Wanted.of(configuration), opener);
+    this.opened = Opened.of(SourceSettings.of(configuration), opener);
   }
 
   /// Adds the users in the store. Called once.
@@ -131,7 +131,7 @@ public final class AuthenticationSources implements AutoCloseable {
   /// Starts accepting SCRAM logins. Called once.
   public void acceptScram(DecoySalts forUnknownUsers) {
     salts = forUnknownUsers;
-    for (String listener : opened.wanted.listeners.keySet()) {
+    for (String listener : opened.settings.listeners.keySet()) {
       for (AuthenticationSource source : authentication.sourcesOf(listener)) {
         if (source instanceof BuiltInUsers builtIn) {
           builtIn.acceptScram(forUnknownUsers);
@@ -148,13 +148,13 @@ public final class AuthenticationSources implements AutoCloseable {
   }
 
   private void useAlgorithm() {
-    AuthenticationConfiguration shared = opened.wanted.shared;
+    AuthenticationConfiguration shared = opened.settings.shared;
     users().hashWith(shared.passwordHash(), shared.rehash() ? rehashing : null);
   }
 
   private void use() {
     Opened now = opened;
-    AuthenticationConfiguration shared = now.wanted.shared;
+    AuthenticationConfiguration shared = now.settings.shared;
     users()
         .change(
             now.files.get(shared.passwordFile()), listener -> !now.following(listener).isEmpty());
@@ -164,15 +164,15 @@ public final class AuthenticationSources implements AutoCloseable {
     all.add(users());
     all.addAll(now.following);
     Map<String, List<AuthenticationSource>> byListener = new HashMap<>();
-    now.wanted.listeners.forEach(
+    now.settings.listeners.forEach(
         (listener, settings) -> {
           List<AuthenticationSource> listenerSources =
               new ArrayList<>(settings.sources.isEmpty() ? List.of() : first);
           PasswordFile listenerFile = now.files.get(settings.passwordFile);
           if (listenerFile != null) {
-            listenerSources.add(ownUsers(listener, listenerFile));
+            listenerSources.add(usersOfListener(listener, listenerFile));
             all.add(listenerSources.getLast());
-          } else if (settings.asks(users())) {
+          } else if (settings.uses(users())) {
             listenerSources.add(users());
           }
           listenerSources.addAll(now.following(listener));
@@ -182,10 +182,10 @@ public final class AuthenticationSources implements AutoCloseable {
     now.files.values().forEach(file -> file.watch(names -> removed.accept(names)));
   }
 
-  private BuiltInUsers ownUsers(String listener, PasswordFile file) {
+  private BuiltInUsers usersOfListener(String listener, PasswordFile file) {
     var listenerUsers =
         BuiltInUsers.ofListener(listener, file, passwords, !opened.following(listener).isEmpty());
-    listenerUsers.limitWrongPasswords(opened.wanted.shared.wrongPasswords());
+    listenerUsers.limitWrongPasswords(opened.settings.shared.wrongPasswords());
     if (salts != null) {
       listenerUsers.acceptScram(salts);
     }
@@ -241,8 +241,8 @@ public final class AuthenticationSources implements AutoCloseable {
   /// @throws IOException with a message that names the file at fault. Nothing has changed in that
   ///   case
   public Prepared prepare(Configuration configuration) throws IOException {
-    Wanted desired = Wanted.of(configuration);
-    return new Prepared(desired.equals(opened.wanted) ? null : Opened.of(desired, opener));
+    SourceSettings desired = SourceSettings.of(configuration);
+    return new Prepared(desired.equals(opened.settings) ? null : Opened.of(desired, opener));
   }
 
   private void retire(List<AutoCloseable> old) {
@@ -256,7 +256,7 @@ public final class AuthenticationSources implements AutoCloseable {
             .start(
                 () -> {
                   try {
-                    Thread.sleep(UNTIL_CLOSED);
+                    Thread.sleep(CLOSE_DELAY);
                   } catch (InterruptedException e) {
                     LOG.debug(
                         "Closing the previous sources immediately, because the node is stopping");

@@ -48,7 +48,7 @@ import tools.jackson.databind.JsonNode;
 /// Owner: any thread, guarded by this object's lock, so only one change runs at a time.
 public final class ConfigurationEndpoints {
   private static final String DRY_RUN = "dryRun";
-  private static final String DRY_RUN_IS = "Only report errors, or what would change";
+  private static final String DRY_RUN_DESCRIPTION = "Only report errors, or what would change";
 
   private final RunningConfiguration running;
   private final Administration broker;
@@ -131,7 +131,7 @@ public final class ConfigurationEndpoints {
             "/api/v1/configuration",
             Role.ADMINISTRATOR,
             "Change one or more settings; if any value is invalid, nothing changes")
-        .query(DRY_RUN, boolean.class, DRY_RUN_IS)
+        .query(DRY_RUN, boolean.class, DRY_RUN_DESCRIPTION)
         .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .takes(ConfigurationPatch.class)
         .gives(ConfigurationResult.class)
@@ -142,7 +142,7 @@ public final class ConfigurationEndpoints {
             "/api/v1/configuration/reload",
             Role.ADMINISTRATOR,
             "Reload the configuration file and apply the changes")
-        .query(DRY_RUN, boolean.class, DRY_RUN_IS)
+        .query(DRY_RUN, boolean.class, DRY_RUN_DESCRIPTION)
         .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .gives(ConfigurationResult.class)
         .of(NodeScope.merged(ConfigurationResult.class, ConfigurationEndpoints::merged))
@@ -167,7 +167,7 @@ public final class ConfigurationEndpoints {
             "/api/v1/configuration/revisions/{number}/revert",
             Role.ADMINISTRATOR,
             "Restore the values of a revision; 0 resets all changes")
-        .query(DRY_RUN, boolean.class, DRY_RUN_IS)
+        .query(DRY_RUN, boolean.class, DRY_RUN_DESCRIPTION)
         .query(ALLOW_ORPHANS, boolean.class, TenantMembers.ALLOW_ORPHANS_MEANING)
         .gives(ConfigurationResult.class)
         .editsEntries("configuration")
@@ -260,13 +260,13 @@ public final class ConfigurationEndpoints {
               }
             });
     check.throwIfAny();
-    mayChange(call.caller(), values);
+    requireScopeAllows(call.caller(), values);
     patch
         .changes()
         .forEach(
             (key, value) -> {
               if (values.containsKey(key)) {
-                mayBeSet(key);
+                requireNotSetElsewhere(key);
               }
             });
     return set(call, values, null);
@@ -275,7 +275,7 @@ public final class ConfigurationEndpoints {
   /// Sets one setting on behalf of another endpoint, which has already checked the caller and the
   /// key.
   public synchronized void put(Call call, String key, JsonNode value) {
-    mayBeSet(key);
+    requireNotSetElsewhere(key);
     Map<String, JsonNode> values = new TreeMap<>(revisions.values());
     values.put(key, value);
     set(call, values, null);
@@ -283,7 +283,7 @@ public final class ConfigurationEndpoints {
 
   /// @return false if the key is not set
   public synchronized boolean remove(Call call, String key) {
-    mayBeSet(key);
+    requireNotSetElsewhere(key);
     Map<String, JsonNode> values = new TreeMap<>(revisions.values());
     if (values.remove(key) == null) {
       return false;
@@ -294,7 +294,7 @@ public final class ConfigurationEndpoints {
 
   /// Refuses changes that would let a scoped API key exceed its scopes: changes to secrets,
   /// authentication, and the addresses of other services.
-  private void mayChange(Caller caller, Map<String, JsonNode> values) {
+  private void requireScopeAllows(Caller caller, Map<String, JsonNode> values) {
     if (caller.isUnbounded()) {
       return;
     }
@@ -310,7 +310,7 @@ public final class ConfigurationEndpoints {
     }
   }
 
-  private void mayBeSet(String key) {
+  private void requireNotSetElsewhere(String key) {
     String elsewhere = running.setElsewhere(key);
     if (elsewhere != null) {
       throw ApiException.conflict("%s is set in %s; change it there".formatted(key, elsewhere));
@@ -320,7 +320,7 @@ public final class ConfigurationEndpoints {
   private synchronized ConfigurationResult revert(Call call) {
     long number = number(call);
     Map<String, JsonNode> values = number == 0 ? Map.of() : Revisions.values(revision(number));
-    mayChange(call.caller(), values);
+    requireScopeAllows(call.caller(), values);
     return set(call, values, number);
   }
 
@@ -343,7 +343,7 @@ public final class ConfigurationEndpoints {
     List<ConfigurationChange> changes = next.changes;
     long last = newRevision.number() - 1;
     if (call.flag(DRY_RUN) || values.equals(currentValues)) {
-      return told(
+      return toResult(
           values.equals(currentValues) && last > 0 ? (Long) last : null,
           changes,
           reviewed.warnings());
@@ -351,7 +351,7 @@ public final class ConfigurationEndpoints {
     applyAndStore(
         next, () -> revisions.add(newRevision, reviewed.records(), DocumentStore.of(broker)));
     audit.note(call, side(changes, true), side(changes, false));
-    return told(newRevision.number(), changes, reviewed.warnings());
+    return toResult(newRevision.number(), changes, reviewed.warnings());
   }
 
   /// A validated change that has not been applied or stored yet.
@@ -373,7 +373,7 @@ public final class ConfigurationEndpoints {
     }
     ConfigurationRevision newest = revisions.newest();
     long number = newest == null ? 1 : newest.number() + 1;
-    RunningConfiguration.Plan plan = fit(() -> running.plan(number, values));
+    RunningConfiguration.Plan plan = planOrReject(() -> running.plan(number, values));
     List<ConfigurationChange> changes =
         Stream.concat(plan.changes().stream(), secrets.changes(revisions.values(), values).stream())
             .toList();
@@ -397,7 +397,7 @@ public final class ConfigurationEndpoints {
     } catch (ApiException storeFailure) {
       ConfigurationRevision newest = revisions.newest();
       apply(
-          fit(
+          planOrReject(
               () ->
                   newest == null
                       ? running.plan(0, Map.of())
@@ -416,8 +416,8 @@ public final class ConfigurationEndpoints {
 
   private synchronized ConfigurationResult reload(Call call) {
     if (call.flag(DRY_RUN)) {
-      RunningConfiguration.Plan plan = fit(running::reload);
-      return told(
+      RunningConfiguration.Plan plan = planOrReject(running::reload);
+      return toResult(
           null,
           plan.changes(),
           review.review(plan.configuration(), call.flag(ALLOW_ORPHANS)).warnings());
@@ -425,7 +425,7 @@ public final class ConfigurationEndpoints {
     RunningConfiguration.Plan plan;
     List<String> warnings;
     try {
-      plan = fit(running::reload);
+      plan = planOrReject(running::reload);
       warnings = review.review(plan.configuration(), call.flag(ALLOW_ORPHANS)).warnings();
       apply(plan);
     } catch (ApiException e) {
@@ -434,10 +434,10 @@ public final class ConfigurationEndpoints {
     }
     reloads.onApplied(warnings);
     audit.note(call, side(plan.changes(), true), side(plan.changes(), false));
-    return told(null, plan.changes(), warnings);
+    return toResult(null, plan.changes(), warnings);
   }
 
-  static ConfigurationResult told(
+  static ConfigurationResult toResult(
       @Nullable Long revision, List<ConfigurationChange> changes, List<String> warnings) {
     return new ConfigurationResult(
         revision,
@@ -461,7 +461,7 @@ public final class ConfigurationEndpoints {
     RunningConfiguration.Plan make() throws RunningConfiguration.ConfigRejectedException;
   }
 
-  private static RunningConfiguration.Plan fit(Planning planning) {
+  private static RunningConfiguration.Plan planOrReject(Planning planning) {
     try {
       return planning.make();
     } catch (RunningConfiguration.ConfigRejectedException e) {

@@ -145,7 +145,7 @@ record DeclaredConfiguration(
         review(next.plan().configuration(), changes);
         describe(before, values, changes);
         changes.needsRestart(
-            ConfigurationEndpoints.told(null, next.changes(), List.of()).restart());
+            ConfigurationEndpoints.toResult(null, next.changes(), List.of()).restart());
         changes.add(() -> revisions.creation(next.revision()));
         changes.around(
             commit -> {

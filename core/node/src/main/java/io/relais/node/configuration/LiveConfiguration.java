@@ -96,7 +96,7 @@ public final class LiveConfiguration implements RunningConfiguration {
   private final Broker broker;
   private final Listeners listeners;
   private final AuthenticationSources sources;
-  private Loaded wanted;
+  private Loaded desired;
   private Stored stored;
   private @Nullable String rejectionReason;
 
@@ -106,7 +106,7 @@ public final class LiveConfiguration implements RunningConfiguration {
       Loaded start, Stored stored, @Nullable String rejectionReason, Parts parts) {
     this.start = start;
     this.schema = start.schema();
-    this.wanted = start;
+    this.desired = start;
     this.stored = stored;
     this.rejectionReason = rejectionReason;
     this.parts = parts;
@@ -120,12 +120,12 @@ public final class LiveConfiguration implements RunningConfiguration {
 
   @Override
   public synchronized Configuration configuration() {
-    return wanted.configuration();
+    return desired.configuration();
   }
 
   @Override
   public synchronized List<String> warnings() {
-    return wanted.warnings();
+    return desired.warnings();
   }
 
   @Override
@@ -135,8 +135,8 @@ public final class LiveConfiguration implements RunningConfiguration {
 
   @Override
   public synchronized @Nullable String unappliedLimits() {
-    Map<String, String> clusterLimits = heldLimits();
-    Map<String, Setting> local = clusterLimits.isEmpty() ? Map.of() : byKey(wanted);
+    Map<String, String> clusterLimits = differingClusterLimits();
+    Map<String, Setting> local = clusterLimits.isEmpty() ? Map.of() : byKey(desired);
     List<String> all = new ArrayList<>();
     clusterLimits.forEach(
         (key, value) ->
@@ -148,18 +148,18 @@ public final class LiveConfiguration implements RunningConfiguration {
 
   /// Returns the cluster's store limits that differ from this node's configured limits, and apply
   /// instead of them.
-  private Map<String, String> heldLimits() {
+  private Map<String, String> differingClusterLimits() {
     Store store = broker.administration().store();
     return store.isShared()
-        ? StoreLimitKeys.differing(store.limits(), storeLimits(wanted.configuration().limits()))
+        ? StoreLimitKeys.differing(store.limits(), storeLimits(desired.configuration().limits()))
         : Map.of();
   }
 
   @Override
   public synchronized List<ConfigurationKey> keys(boolean whole) {
     Map<String, Setting> before = effective(start);
-    Map<String, Setting> now = effective(wanted);
-    heldLimits()
+    Map<String, Setting> now = effective(desired);
+    differingClusterLimits()
         .forEach(
             (key, value) ->
                 now.computeIfPresent(
@@ -175,12 +175,12 @@ public final class LiveConfiguration implements RunningConfiguration {
       if (shown == null && next == null) {
         continue; // an entry that has been removed from a list
       }
-      keys.add(told(known, shown, needsRestart ? next : shown, whole));
+      keys.add(toConfigurationKey(known, shown, needsRestart ? next : shown, whole));
     }
     return keys;
   }
 
-  private ConfigurationKey told(
+  private ConfigurationKey toConfigurationKey(
       KnownKey known, @Nullable Setting shown, @Nullable Setting next, boolean whole) {
     Setting from = next == null ? Objects.requireNonNull(shown) : next;
     String problem = schema.problemWithSetting(known.key());
@@ -284,7 +284,7 @@ public final class LiveConfiguration implements RunningConfiguration {
 
   @Override
   public synchronized @Nullable String setElsewhere(String key) {
-    return origin(wanted, key)
+    return origin(desired, key)
         .filter(origin -> !(origin instanceof Origin.Api))
         .map(Origin::toString)
         .orElse(null);
@@ -292,7 +292,7 @@ public final class LiveConfiguration implements RunningConfiguration {
 
   @Override
   public synchronized boolean isSet(String key) {
-    return origin(wanted, key).isPresent();
+    return origin(desired, key).isPresent();
   }
 
   /// Returns where a setting or one of its nested settings was set, or empty if all have their
@@ -326,7 +326,7 @@ public final class LiveConfiguration implements RunningConfiguration {
   @Override
   public synchronized Plan plan(long revision, Map<String, JsonNode> values)
       throws ConfigRejectedException {
-    Plan plan = plan(wanted, stored(schema, isShared(), revision, values), () -> {});
+    Plan plan = plan(desired, stored(schema, isShared(), revision, values), () -> {});
     Store store = broker.administration().store();
     if (store.isShared()) {
       // Compare the stored values instead of using the plan's changes: a value that equals the
@@ -411,8 +411,8 @@ public final class LiveConfiguration implements RunningConfiguration {
     }
     try {
       LOG.info("Revision {} of the configuration was made on another node", next.revision());
-      change(wanted, wanted.withStored(next, parts.isolatedCopy().recordedTenants()), next);
-      parts.tenantMembers().record(wanted.configuration()); // a 1.1.0 node does not record members
+      change(desired, desired.withStored(next, parts.isolatedCopy().recordedTenants()), next);
+      parts.tenantMembers().record(desired.configuration()); // a 1.1.0 node does not record members
     } catch (IOException | InvalidConfiguration e) {
       LOG.warn(CONFIG_REJECTED_WARNING, next.revision(), e.getMessage());
       rejectionReason = e.getMessage();
@@ -428,7 +428,7 @@ public final class LiveConfiguration implements RunningConfiguration {
     } catch (InvalidConfiguration e) {
       throw new ConfigRejectedException(e);
     }
-    Loaded base = wanted;
+    Loaded base = desired;
     List<ConfigurationChange> changes = changes(base, loaded);
     return new Plan() {
       @Override
@@ -472,7 +472,7 @@ public final class LiveConfiguration implements RunningConfiguration {
   }
 
   private synchronized void change(Loaded base, Loaded next, Stored nextStored) throws IOException {
-    if (wanted != base) {
+    if (desired != base) {
       throw new IOException("somebody else changed the configuration at the same time; try again");
     }
     // Hold clients back, because a new listener must not accept them before its tenant is set. On
@@ -485,7 +485,7 @@ public final class LiveConfiguration implements RunningConfiguration {
       broker.holdClients(true);
     }
     try {
-      putInForce(base, next, nextStored);
+      activate(base, next, nextStored);
     } finally {
       if (holds) {
         broker.holdClients(false);
@@ -493,7 +493,7 @@ public final class LiveConfiguration implements RunningConfiguration {
     }
   }
 
-  private void putInForce(Loaded base, Loaded next, Stored nextStored) throws IOException {
+  private void activate(Loaded base, Loaded next, Stored nextStored) throws IOException {
     Configuration from = base.configuration();
     Configuration to = next.configuration();
     Runnable changeFeatures = parts.features().reconfigure(to);
@@ -521,13 +521,13 @@ public final class LiveConfiguration implements RunningConfiguration {
       parts.onLog().accept(to.log());
     }
     broker.administration().store().wantLimits(storeLimits(to.limits()));
-    wanted = next;
+    desired = next;
     stored = nextStored;
     rejectionReason = null;
     next.warnings().stream()
         .filter(warning -> !base.warnings().contains(warning))
         .forEach(LOG::warn);
-    tell(changes(base, next));
+    logChanges(changes(base, next));
   }
 
   private StoreLimits storeLimits(LimitsConfiguration limits) {
@@ -548,7 +548,7 @@ public final class LiveConfiguration implements RunningConfiguration {
   }
 
   /// Logs one line for each changed setting, but only one line for each changed list.
-  private void tell(List<ConfigurationChange> changes) {
+  private void logChanges(List<ConfigurationChange> changes) {
     Set<String> lists = new LinkedHashSet<>();
     for (ConfigurationChange change : changes) {
       String list = known(change.key(), Map.of()).list();

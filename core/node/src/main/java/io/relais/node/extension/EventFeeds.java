@@ -38,28 +38,28 @@ final class EventFeeds implements ClientObserver {
 
   @Override
   public void onConnected(Client client) {
-    tell(client, "", Event.Connected::new);
+    emit(client, "", Event.Connected::new);
   }
 
   @Override
   public void onDisconnected(Client client, String cause) {
-    tell(client, cause, pluginClient -> new Event.Disconnected(pluginClient, cause));
+    emit(client, cause, pluginClient -> new Event.Disconnected(pluginClient, cause));
   }
 
   @Override
   public void onSubscribed(Client client, String filter, int qos) {
-    tell(client, filter, pluginClient -> new Event.Subscribed(pluginClient, filter, qos));
+    emit(client, filter, pluginClient -> new Event.Subscribed(pluginClient, filter, qos));
   }
 
   @Override
   public void onUnsubscribed(Client client, String filter) {
-    tell(client, filter, pluginClient -> new Event.Unsubscribed(pluginClient, filter));
+    emit(client, filter, pluginClient -> new Event.Unsubscribed(pluginClient, filter));
   }
 
   @Override
   public void onDropped(Drop drop) {
     if (!listeners.isEmpty()) {
-      tell(
+      emit(
           new Event.Dropped(
               requireNonNull(drop.reason().reason()),
               drop.topic(),
@@ -70,14 +70,14 @@ final class EventFeeds implements ClientObserver {
     }
   }
 
-  private void tell(Client client, String text, Function<PluginClient, Event> event) {
+  private void emit(Client client, String text, Function<PluginClient, Event> event) {
     if (!listeners.isEmpty()) {
       var seen = new PluginClient(client, broker);
-      tell(event.apply(seen), seen.characters() + text.length());
+      emit(event.apply(seen), seen.characters() + text.length());
     }
   }
 
-  private void tell(Event event, int characters) {
+  private void emit(Event event, int characters) {
     listeners.forEach(
         (feed, listener) -> feed.offer(EVENT_BYTES + 2 * characters, () -> listener.accept(event)));
   }

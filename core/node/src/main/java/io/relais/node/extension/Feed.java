@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// dropped and counted.
 final class Feed implements Broker.Listening {
   private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
-  private static final Duration FINISHING = Duration.ofSeconds(5);
+  private static final Duration FINISH_TIMEOUT = Duration.ofSeconds(5);
 
   private record Item(Runnable call, int bytes) {}
 
@@ -99,7 +99,7 @@ final class Feed implements Broker.Listening {
     try {
       if (feedThread != null
           && feedThread != Thread.currentThread()
-          && !feedThread.join(FINISHING)) {
+          && !feedThread.join(FINISH_TIMEOUT)) {
         LOG.warn(
             "The listener of {} was interrupted, and will miss {} calls", name, waiting.size() - 1);
         close();

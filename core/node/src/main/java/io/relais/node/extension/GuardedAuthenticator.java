@@ -42,7 +42,7 @@ public record GuardedAuthenticator(
             authenticator,
             "authenticate",
             limit,
-            () -> answer(ask(new PluginClient(client, broker.get()), username, given)),
+            () -> answer(callPlugin(new PluginClient(client, broker.get()), username, given)),
             Authorizer.TryLater.class)
         .whenComplete(
             (answer, failure) ->
@@ -53,7 +53,7 @@ public record GuardedAuthenticator(
                             ReasonCode.SERVER_UNAVAILABLE, String.valueOf(failure.getMessage()))));
   }
 
-  private LoginAnswer ask(PluginClient client, @Nullable String username, byte[] password)
+  private LoginAnswer callPlugin(PluginClient client, @Nullable String username, byte[] password)
       throws Exception {
     return authenticator instanceof Authenticator.Detailed detailed
         ? requireNonNull(detailed.answer(client, username, password), "it returned null")

@@ -19,14 +19,14 @@ record GuardedAuthorizer(
     implements Policy {
   @Override
   public Verdict mayConnect(Client client, Consumer<Verdict> later) {
-    return ask(
+    return callPlugin(
         "mayConnect", () -> authorizer.mayConnect(new PluginClient(client, broker.get())), later);
   }
 
   @Override
   public Verdict mayPublish(
       Client client, String topic, int qos, boolean retain, Consumer<Verdict> later) {
-    return ask(
+    return callPlugin(
         "mayPublish",
         () ->
             authorizer.mayPublish(
@@ -36,13 +36,13 @@ record GuardedAuthorizer(
 
   @Override
   public Verdict maySubscribe(Client client, String filter, int qos, Consumer<Verdict> later) {
-    return ask(
+    return callPlugin(
         "maySubscribe",
         () -> authorizer.maySubscribe(new PluginClient(client, broker.get()), filter, qos),
         later);
   }
 
-  private Verdict ask(String operation, Callable<Boolean> check, Consumer<Verdict> later) {
+  private Verdict callPlugin(String operation, Callable<Boolean> check, Consumer<Verdict> later) {
     guard
         .call(authorizer, operation, limit, check, Authorizer.TryLater.class)
         .whenComplete(

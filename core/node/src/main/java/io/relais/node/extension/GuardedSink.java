@@ -50,7 +50,7 @@ final class GuardedSink implements Sink {
       }
       Sink sink = open;
       return of.guard.await(operation, of.limit, () -> call.on(sink));
-    } catch (PluginGuard.Failure e) {
+    } catch (PluginGuard.PluginFailedException e) {
       close();
       throw e;
     } catch (InterruptedException unused) {

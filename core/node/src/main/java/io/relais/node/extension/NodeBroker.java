@@ -42,22 +42,22 @@ import org.slf4j.event.Level;
 /// eighth for messages in flight.
 public final class NodeBroker implements Broker {
   private static final Logger LOG = LoggerFactory.getLogger(NodeBroker.class);
-  private static final long ANSWER_SECONDS = 30;
-  private static final int RETAINED_AT_ONCE = 100;
-  private static final int ANSWER_THREADS = 4;
+  private static final long RESPONSE_TIMEOUT_SECONDS = 30;
+  private static final int RETAINED_PAGE_SIZE = 100;
+  private static final int COMPLETION_THREADS = 4;
   private static final int PUBLISH_BYTES = 300;
 
   private final Administration broker;
   private final IntSupplier payloadBytesMax;
   private final int bytesMax;
-  private final Semaphore room;
+  private final Semaphore inFlightPermits;
   private final Set<Feed> feeds = ConcurrentHashMap.newKeySet();
-  private final Set<CompletableFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
+  private final Set<CompletableFuture<?>> pendingRequests = ConcurrentHashMap.newKeySet();
   private final EventFeeds events = new EventFeeds(this);
-  private final ThreadPoolExecutor answers =
+  private final ThreadPoolExecutor completionExecutor =
       new ThreadPoolExecutor(
-          ANSWER_THREADS,
-          ANSWER_THREADS,
+          COMPLETION_THREADS,
+          COMPLETION_THREADS,
           0,
           TimeUnit.SECONDS,
           new LinkedBlockingQueue<>(),
@@ -70,21 +70,21 @@ public final class NodeBroker implements Broker {
     broker = of.administration();
     this.payloadBytesMax = payloadBytesMax;
     bytesMax = (int) Math.min(Integer.MAX_VALUE, memoryBytes / 8);
-    room = new Semaphore(bytesMax, true);
+    inFlightPermits = new Semaphore(bytesMax, true);
     of.observe(events);
   }
 
   @Override
   public void publish(Message message) {
-    await(ask(() -> broker.messages().publish(own(message))));
+    await(submitRequest(() -> broker.messages().publish(toStorageMessage(message))));
   }
 
   @Override
   public CompletableFuture<Void> publishAsync(Message message) {
-    var converted = own(message);
+    var converted = toStorageMessage(message);
     int bytes = Math.min(bytesMax, PUBLISH_BYTES + converted.bytes());
     try {
-      if (!room.tryAcquire(bytes, ANSWER_SECONDS, TimeUnit.SECONDS)) {
+      if (!inFlightPermits.tryAcquire(bytes, RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new IllegalStateException(
             "The message was not published, because earlier messages are still unacknowledged");
       }
@@ -94,15 +94,15 @@ public final class NodeBroker implements Broker {
     }
     CompletableFuture<?> answer;
     try {
-      answer = ask(() -> broker.messages().publish(converted));
+      answer = submitRequest(() -> broker.messages().publish(converted));
     } catch (RuntimeException e) {
-      room.release(bytes);
+      inFlightPermits.release(bytes);
       throw e;
     }
     // Complete on another thread, because stages that the caller attaches must not run on an event
     // loop.
     return answer
-        .whenComplete((level, failure) -> room.release(bytes))
+        .whenComplete((level, failure) -> inFlightPermits.release(bytes))
         .handleAsync(
             (level, failure) -> {
               if (failure != null) {
@@ -111,15 +111,20 @@ public final class NodeBroker implements Broker {
               }
               return null;
             },
-            answers);
+            completionExecutor);
   }
 
   @Override
   public boolean publishTo(String clientId, Message message) {
-    return await(ask(() -> broker.messages().publishTo(clientId, own(message.withRetain(false)))));
+    return await(
+        submitRequest(
+            () ->
+                broker
+                    .messages()
+                    .publishTo(clientId, toStorageMessage(message.withRetain(false)))));
   }
 
-  private io.relais.storage.Message own(Message message) {
+  private io.relais.storage.Message toStorageMessage(Message message) {
     requireRunning();
     if (Topics.isReserved(DelayedTopic.inner(message.topic()))) {
       throw new IllegalArgumentException(
@@ -138,7 +143,7 @@ public final class NodeBroker implements Broker {
   public Listening subscribe(String filter, Consumer<Message> listener) {
     Feed feed = tap(filter, false, listener);
     try {
-      await(ask(broker.messages()::afterAllKnow));
+      await(submitRequest(broker.messages()::afterAllKnow));
       var first =
           // so that the feed's thread does not keep the page in memory
           new AtomicReference<>(retained(filter, null));
@@ -190,7 +195,8 @@ public final class NodeBroker implements Broker {
   }
 
   private RetainedPage retained(String filter, @Nullable String after) {
-    return await(ask(() -> broker.messages().retained(filter, after, RETAINED_AT_ONCE)));
+    return await(
+        submitRequest(() -> broker.messages().retained(filter, after, RETAINED_PAGE_SIZE)));
   }
 
   private void passRetained(
@@ -241,18 +247,18 @@ public final class NodeBroker implements Broker {
 
   @Override
   public Optional<Client> client(String clientId) {
-    return await(ask(() -> broker.clients().connected(clientId)))
+    return await(submitRequest(() -> broker.clients().connected(clientId)))
         .map(client -> new PluginClient(client, this));
   }
 
   @Override
   public boolean disconnect(String clientId) {
-    return await(ask(() -> broker.clients().disconnect(clientId, false)));
+    return await(submitRequest(() -> broker.clients().disconnect(clientId, false)));
   }
 
   @Override
   public boolean endSession(String clientId) {
-    return await(ask(() -> broker.clients().disconnect(clientId, true)));
+    return await(submitRequest(() -> broker.clients().disconnect(clientId, true)));
   }
 
   /// Waits until the messages received so far have passed through the loops and the store, and then
@@ -262,7 +268,7 @@ public final class NodeBroker implements Broker {
   public boolean awaitListeners(Duration limit) throws InterruptedException {
     Thread waiter = Thread.currentThread();
     CompletableFuture<?> done =
-        ask(broker.messages()::afterArrived)
+        submitRequest(broker.messages()::afterArrived)
             .thenCompose(
                 unused ->
                     CompletableFuture.allOf(
@@ -280,7 +286,7 @@ public final class NodeBroker implements Broker {
   /// Submits a request and tracks it, so that [#close] can fail it. A broker that is stopping may
   /// never respond.
   @SuppressWarnings("CollectionUndefinedEquality") // comparison by identity is intended
-  private <T> CompletableFuture<T> ask(Supplier<CompletableFuture<T>> request) {
+  private <T> CompletableFuture<T> submitRequest(Supplier<CompletableFuture<T>> request) {
     requireRunning();
     CompletableFuture<T> answer;
     try {
@@ -288,8 +294,8 @@ public final class NodeBroker implements Broker {
     } catch (RejectedExecutionException e) {
       throw new IllegalStateException("The broker is closed", e);
     }
-    unanswered.add(answer);
-    answer.whenComplete((result, failure) -> unanswered.remove(answer));
+    pendingRequests.add(answer);
+    answer.whenComplete((result, failure) -> pendingRequests.remove(answer));
     requireRunning();
     return answer;
   }
@@ -302,14 +308,14 @@ public final class NodeBroker implements Broker {
 
   public static <T> T await(CompletableFuture<T> answer) {
     try {
-      return answer.get(ANSWER_SECONDS, TimeUnit.SECONDS);
+      return answer.get(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       throw new IllegalStateException(
           Objects.requireNonNull(e.getCause()).getMessage(), e.getCause());
     } catch (TimeoutException e) {
       throw new IllegalStateException(
           "The broker did not respond within "
-              + ANSWER_SECONDS
+              + RESPONSE_TIMEOUT_SECONDS
               + " s; the operation may still complete",
           e);
     } catch (InterruptedException e) {
@@ -321,8 +327,8 @@ public final class NodeBroker implements Broker {
   /// Gives in-flight messages a few seconds to complete before the broker stops.
   public void awaitPublished() {
     try {
-      if (room.tryAcquire(bytesMax, 5, TimeUnit.SECONDS)) {
-        room.release(bytesMax);
+      if (inFlightPermits.tryAcquire(bytesMax, 5, TimeUnit.SECONDS)) {
+        inFlightPermits.release(bytesMax);
       } else {
         LOG.warn("The broker is stopping before all publishAsync calls have completed");
       }
@@ -334,10 +340,10 @@ public final class NodeBroker implements Broker {
   /// Call this after the broker has stopped.
   public void close() {
     isClosed = true;
-    unanswered.forEach(
+    pendingRequests.forEach(
         pending ->
             pending.completeExceptionally(new IllegalStateException("The broker is closed")));
-    answers.shutdown();
+    completionExecutor.shutdown();
     feeds.forEach(Feed::finish);
   }
 

@@ -33,19 +33,19 @@ import org.slf4j.LoggerFactory;
 /// queued.
 public final class PluginGuard implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PluginGuard.class);
-  private static final Duration BETWEEN_WARNINGS = Duration.ofSeconds(10);
+  private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
 
-  private static final Duration CLOSING = Duration.ofSeconds(5);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   /// The timeout for calls that no client is waiting for: opening an extension, and the calls to a
   /// sink.
-  static final Duration SLOW_CALLS = Duration.ofMinutes(1);
+  static final Duration SLOW_CALL_TIMEOUT = Duration.ofMinutes(1);
 
   /// Signals that the plugin threw an exception or did not respond. The message names the plugin.
-  static final class Failure extends IOException {
+  static final class PluginFailedException extends IOException {
     private static final long serialVersionUID = 1;
 
-    Failure(String message, @Nullable Throwable cause) {
+    PluginFailedException(String message, @Nullable Throwable cause) {
       super(message, cause);
     }
   }
@@ -61,7 +61,7 @@ public final class PluginGuard implements AutoCloseable {
   private final AtomicLong timeouts = new AtomicLong();
   private volatile @Nullable LastError lastError;
   final Clock clock = Clock.SYSTEM;
-  private final Interval warnings = new Interval(clock, BETWEEN_WARNINGS);
+  private final Interval warnings = new Interval(clock, WARNING_INTERVAL);
 
   PluginGuard(String name, ClassLoader loader) {
     this.name = name;
@@ -76,7 +76,8 @@ public final class PluginGuard implements AutoCloseable {
   /// @param operation the name to use in messages, such as `mayPublish`
   /// @param expected an exception type that counts as a normal response of the plugin, not as a
   ///   failure
-  /// @return a future with the result. It may fail with an `expected` exception or with [Failure]
+  /// @return a future with the result. It may fail with an `expected` exception or with
+  ///   [PluginFailedException]
   <T> CompletableFuture<T> call(
       Object extension,
       String operation,
@@ -93,7 +94,7 @@ public final class PluginGuard implements AutoCloseable {
               () -> {
                 if (!answer.isDone()) {
                   answer.completeExceptionally(
-                      note(
+                      recordFailure(
                           timeouts,
                           "%s did not respond within %s"
                               .formatted(operation, Units.duration(limit)),
@@ -113,8 +114,8 @@ public final class PluginGuard implements AutoCloseable {
     } catch (RejectedExecutionException e) {
       answer.completeExceptionally(
           timer.isShutdown()
-              ? new Failure("The node is stopping", e)
-              : note(timeouts, "too many calls are waiting", null));
+              ? new PluginFailedException("The node is stopping", e)
+              : recordFailure(timeouts, "too many calls are waiting", null));
     }
     return answer;
   }
@@ -145,8 +146,8 @@ public final class PluginGuard implements AutoCloseable {
   /// Calls plugin code and waits for the result. If this thread is interrupted, the call is
   /// interrupted too.
   ///
-  /// @throws IOException a [Failure], or the plugin's own `IOException`, which is not counted as a
-  ///   failure
+  /// @throws IOException a [PluginFailedException], or the plugin's own `IOException`, which is not
+  ///   counted as a failure
   <T> T await(String operation, Duration limit, Callable<T> code)
       throws IOException, InterruptedException {
     CompletableFuture<T> answer = call(this, operation, limit, code, IOException.class);
@@ -175,7 +176,7 @@ public final class PluginGuard implements AutoCloseable {
     try {
       await(
           "close",
-          CLOSING,
+          CLOSE_TIMEOUT,
           () -> {
             extension.close();
             return true;
@@ -191,11 +192,12 @@ public final class PluginGuard implements AutoCloseable {
   }
 
   /// Records an exception that the plugin threw.
-  Failure onThrown(String operation, Throwable thrown) {
-    return note(failures, "%s threw %s".formatted(operation, thrown), thrown);
+  PluginFailedException onThrown(String operation, Throwable thrown) {
+    return recordFailure(failures, "%s threw %s".formatted(operation, thrown), thrown);
   }
 
-  private Failure note(AtomicLong counter, String problem, @Nullable Throwable cause) {
+  private PluginFailedException recordFailure(
+      AtomicLong counter, String problem, @Nullable Throwable cause) {
     LastError now =
         LastError.now(Remote.oneLine("The plugin %s failed: %s".formatted(name, problem)));
     lastError = now;
@@ -203,7 +205,7 @@ public final class PluginGuard implements AutoCloseable {
     if (warnings.tryStart()) {
       timer.execute(() -> LOG.warn(now.message(), cause)); // the caller may be an event loop
     }
-    return new Failure(now.message(), cause);
+    return new PluginFailedException(now.message(), cause);
   }
 
   public String name() {

@@ -97,7 +97,7 @@ public final class RunningPlugins implements AutoCloseable {
   public Sink.Settings guarded(Sink.Settings settings) {
     return isBuiltIn(settings)
         ? settings
-        : new GuardedSink.Settings(settings, guardOf(settings), PluginGuard.SLOW_CALLS);
+        : new GuardedSink.Settings(settings, guardOf(settings), PluginGuard.SLOW_CALL_TIMEOUT);
   }
 
   public Source.Settings guarded(Source.Settings settings) {
@@ -184,7 +184,7 @@ public final class RunningPlugins implements AutoCloseable {
   private static <T> T await(String key, PluginGuard guard, Callable<T> opening)
       throws IOException {
     try {
-      return guard.await("open", PluginGuard.SLOW_CALLS, opening);
+      return guard.await("open", PluginGuard.SLOW_CALL_TIMEOUT, opening);
     } catch (IOException e) {
       throw new IOException(key + " cannot be opened: " + e.getMessage(), e);
     } catch (InterruptedException e) {

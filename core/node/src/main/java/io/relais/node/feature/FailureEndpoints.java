@@ -74,7 +74,7 @@ public record FailureEndpoints(
   }
 
   private static UnreadMessage toApi(RuleErrors.Unread message) {
-    var payload = Payloads.tell(message.payload());
+    var payload = Payloads.encode(message.payload());
     return new UnreadMessage(
         message.time(),
         message.topic(),

@@ -44,10 +44,10 @@ public final class Listeners {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   /// The configuration of one listener.
-  private record Wanted(
+  private record ListenerSpec(
       ListenerConfiguration listener, ListenerSettings settings, AckLevel ackLevel) {}
 
-  private record Open(Wanted as, OpenListener handle) {
+  private record Open(ListenerSpec as, OpenListener handle) {
     ServingListener serving() {
       return new ServingListener(
           as.listener, handle.address(), handle.connections(), described(handle.chain()));
@@ -151,10 +151,10 @@ public final class Listeners {
   ///   changed in that case
   public void follow(Configuration configuration, Configuration admin) throws IOException {
 
-    List<Wanted> desired = new ArrayList<>();
+    List<ListenerSpec> desired = new ArrayList<>();
     for (ListenerConfiguration listener : configuration.listeners()) {
       desired.add(
-          new Wanted(
+          new ListenerSpec(
               listener,
               Settings.listener(listener, configuration, admin.admin(), tls),
               Settings.ackLevel(listener.acknowledge(configuration.mqtt()))));
@@ -172,7 +172,7 @@ public final class Listeners {
     List<Open> closed = new ArrayList<>();
     try {
       for (int i = 0; i < next.length; i++) {
-        if (next[i] == null && left.stream().noneMatch(inTheWayOf(desired.get(i)))) {
+        if (next[i] == null && left.stream().noneMatch(conflictsWith(desired.get(i)))) {
           next[i] = listen(desired.get(i), created);
         }
       }
@@ -192,14 +192,14 @@ public final class Listeners {
       }
     } catch (IOException | RuntimeException e) {
       created.forEach(listener -> broker.close(listener.handle));
-      bringBack(closed);
+      reopen(closed);
       throw e;
     }
     List<Open> now = new ArrayList<>();
     for (int i = 0; i < next.length; i++) {
       Open listener = next[i];
       if (listener != null) {
-        Wanted as = desired.get(i);
+        ListenerSpec as = desired.get(i);
         if (!listener.as.equals(as)) {
           listener.handle.change(as.settings, as.ackLevel);
         }
@@ -214,7 +214,7 @@ public final class Listeners {
   ///
   /// @param same true to match a listener with equal settings, false to match a listener that can
   ///   take the new settings without being reopened
-  private static @Nullable Open takeFrom(List<Open> left, Wanted desired, boolean same) {
+  private static @Nullable Open takeFrom(List<Open> left, ListenerSpec desired, boolean same) {
     for (Open candidate : left) {
       boolean fits =
           same
@@ -229,7 +229,7 @@ public final class Listeners {
     return null;
   }
 
-  private static java.util.function.Predicate<Open> inTheWayOf(Wanted desired) {
+  private static java.util.function.Predicate<Open> conflictsWith(ListenerSpec desired) {
     return old -> {
       boolean unix = desired.settings.transport() == Transport.UNIX;
       if (unix || old.as.settings.transport() == Transport.UNIX) {
@@ -240,13 +240,13 @@ public final class Listeners {
     };
   }
 
-  private Open listen(Wanted desired, List<Open> created) throws IOException {
+  private Open listen(ListenerSpec desired, List<Open> created) throws IOException {
     Open opened = new Open(desired, broker.listen(desired.settings, desired.ackLevel));
     created.add(opened);
     return opened;
   }
 
-  private void bringBack(List<Open> closed) {
+  private void reopen(List<Open> closed) {
     List<Open> now = new ArrayList<>(open);
     for (Open old : closed) {
       int at = now.indexOf(old);

@@ -20,7 +20,7 @@ public final class PeerKeyExchange implements KeyExchange {
   private static final Logger LOG = LoggerFactory.getLogger(PeerKeyExchange.class);
   private static final String KIND = "secret keys";
   private static final int ROUNDS_AT_START = 50;
-  private static final Duration BETWEEN_ROUNDS = Duration.ofMillis(100);
+  private static final Duration ROUND_DELAY = Duration.ofMillis(100);
 
   private final Store store;
   private final Transfers transfers;
@@ -49,7 +49,7 @@ public final class PeerKeyExchange implements KeyExchange {
     CurrentKey current = CurrentKey.in(store.documents()::all);
     try {
       for (int round = 0; round < ROUNDS_AT_START && current.isMissingIn(keyring); round++) {
-        Thread.sleep(round == 0 ? Duration.ZERO : BETWEEN_ROUNDS);
+        Thread.sleep(round == 0 ? Duration.ZERO : ROUND_DELAY);
         if (exchange.run() == Reach.ALL) {
           break;
         }

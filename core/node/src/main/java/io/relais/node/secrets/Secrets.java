@@ -232,7 +232,7 @@ public final class Secrets {
     if (store.leads() && store.hasQuorum() && store.hasFormat(FOURTH)) {
       followConfiguration();
       if (hasOutdated()) {
-        collections.forEach(this::encryptAgain);
+        collections.forEach(this::reencrypt);
         LOG.info(
             "The stored secrets are encrypted with the key {} now. Only earlier backups need earlier keys",
             current().id());
@@ -250,7 +250,7 @@ public final class Secrets {
     }
   }
 
-  private void encryptAgain(Protected<?> documents) {
+  private void reencrypt(Protected<?> documents) {
     store
         .texts(documents.collection)
         .forEach(

@@ -20,7 +20,7 @@ public final class SecretsWatch implements Worker.Task {
 
   private static final Logger LOG = LoggerFactory.getLogger(SecretsWatch.class);
   private static final Duration PERIOD = Duration.ofSeconds(2);
-  private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
 
   private final Secrets secrets;
   private final Runnable refresh;
@@ -57,7 +57,7 @@ public final class SecretsWatch implements Worker.Task {
       hasWarned = true;
       LOG.warn(StoredSecrets.READABLE);
     }
-    return version.equals(maintained) ? PERIOD : AFTER_FAILURE;
+    return version.equals(maintained) ? PERIOD : RETRY_DELAY;
   }
 
   public List<Trouble> troubles() {

@@ -50,7 +50,7 @@ public final class OutgoingProxy extends ProxySelector {
             + ","
             + (usesEnvironment ? variable(environment, "no_proxy") : "");
     for (String entry : exceptions.toLowerCase(Locale.ROOT).split("[,\\s]+", -1)) {
-      except(entry);
+      addNoProxyEntry(entry);
     }
   }
 
@@ -59,7 +59,7 @@ public final class OutgoingProxy extends ProxySelector {
     return upper.isBlank() ? environment.getOrDefault(name, "") : upper;
   }
 
-  private void except(String entry) throws IOException {
+  private void addNoProxyEntry(String entry) throws IOException {
     if (Loopback.literal(entry.split("/", 2)[0]) != null) {
       try {
         networks.add(AddressRange.parse(entry));

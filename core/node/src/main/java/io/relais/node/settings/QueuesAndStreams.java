@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /// Applies the `queues` and `streams` settings.
 public final class QueuesAndStreams {
   private static final Logger LOG = LoggerFactory.getLogger(QueuesAndStreams.class);
-  private static final long ANSWER_SECONDS = 10;
+  private static final long TIMEOUT_SECONDS = 10;
 
   private QueuesAndStreams() {}
 
@@ -40,7 +40,7 @@ public final class QueuesAndStreams {
       CompletableFuture.allOf(
               broker.queues().configure(queues),
               broker.streams().configure(streams, configuration.limits().streamBytes()))
-          .get(ANSWER_SECONDS, TimeUnit.SECONDS);
+          .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException unused) {
       LOG.warn("The queues and streams take effect when the store responds again");
     } catch (ExecutionException e) {

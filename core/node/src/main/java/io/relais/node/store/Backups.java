@@ -32,7 +32,7 @@ public final class Backups {
   private final Secrets secrets;
   private final Features features;
   private final Clock clock;
-  private final Semaphore one = new Semaphore(1);
+  private final Semaphore permit = new Semaphore(1);
 
   /// @param data the data directory, or null if the store is in memory
   public Backups(
@@ -53,7 +53,7 @@ public final class Backups {
     if (data == null || !store.isDurable()) {
       throw ApiException.conflict("This node stores nothing on disk (store: memory)");
     }
-    if (!one.tryAcquire()) {
+    if (!permit.tryAcquire()) {
       throw ApiException.unavailable("Another backup is running; try again later");
     }
     try {
@@ -75,7 +75,7 @@ public final class Backups {
         times().putLater(LAST, clock.instant().getEpochSecond());
       }
     } finally {
-      one.release();
+      permit.release();
     }
   }
 

@@ -40,7 +40,7 @@ public final class ClusterCertificates {
   private final ClusterTlsConfiguration settings;
   private Current current;
   private @Nullable Contents failed;
-  private long lookedNanos = System.nanoTime();
+  private long lastPollNanos = System.nanoTime();
 
   private ClusterCertificates(ClusterTlsConfiguration settings) throws IOException {
     this.settings = settings;
@@ -55,10 +55,10 @@ public final class ClusterCertificates {
 
   private synchronized Current current() {
     long now = System.nanoTime();
-    if (now - lookedNanos < POLL_INTERVAL_NANOS) {
+    if (now - lastPollNanos < POLL_INTERVAL_NANOS) {
       return current;
     }
-    lookedNanos = now;
+    lastPollNanos = now;
     Contents files = null;
     try {
       files = read();

@@ -35,7 +35,7 @@ final class Binder {
   private final boolean needsFiles;
   private final List<Problem> problems;
   private final Map<String, Origin> origins = new HashMap<>();
-  private final Set<String> wrong = new HashSet<>();
+  private final Set<String> invalidKeys = new HashSet<>();
 
   Binder(Schema.Section root, List<Problem> problems) {
     this(root, problems, true);
@@ -139,7 +139,7 @@ final class Binder {
     Schema.Entry ofOther = any.entry(name).orElse(null);
     if (chosen == null || ofOther == null) {
       problems.add(new Problem(given.keyOrigin(), unknown(section, prefix, name)));
-    } else if (!saysNothing(ofOther, given.value())) {
+    } else if (!isDefaultValue(ofOther, given.value())) {
       problems.add(
           new Problem(
               given.keyOrigin(),
@@ -150,7 +150,7 @@ final class Binder {
 
   /// Whether a value is just the default. Files and stored settings may contain keys of another
   /// variant, as long as those keys have their default values.
-  private static boolean saysNothing(Schema.Entry entry, Value value) {
+  private static boolean isDefaultValue(Schema.Entry entry, Value value) {
     return switch (value) {
       case Value.Text text -> !text.text().isEmpty() && text.text().equals(entry.defaultValue());
       case Value.Items items -> items.values().isEmpty();
@@ -184,7 +184,7 @@ final class Binder {
     int problemsBefore = problems.size();
     Object value = value(entry.schema(), given.value(), key, settings, entry);
     if (problems.size() > problemsBefore) {
-      wrong.add(key);
+      invalidKeys.add(key);
     }
     boolean replaceable =
         value == null
@@ -249,7 +249,7 @@ final class Binder {
         yield refuse(value, key, section.example());
       }
       case Schema.Many many when many.element() instanceof Schema.One scalar ->
-          texts(scalar, value, key, settings, described);
+          scalarList(scalar, value, key, settings, described);
       case Schema.Missing unused -> {
         problems.add(new Problem(value.origin(), key + " " + Schema.Missing.WHY));
         yield null;
@@ -336,7 +336,7 @@ final class Binder {
   }
 
   /// Binds a list of scalar values: a YAML list, or a single string such as `a, b`.
-  private @Nullable Object texts(
+  private @Nullable Object scalarList(
       Schema.One scalar, Value value, String key, List<Setting> settings, Schema.Entry described) {
     List<Value> items;
     switch (value) {
@@ -433,8 +433,9 @@ final class Binder {
       for (InvalidSettings.Violation violation : invalid.violations()) {
         String key = prefix + violation.key();
         boolean isFollowUpError =
-            wrong.contains(key)
-                || violation.others().stream().anyMatch(other -> wrong.contains(prefix + other));
+            invalidKeys.contains(key)
+                || violation.others().stream()
+                    .anyMatch(other -> invalidKeys.contains(prefix + other));
         if (!isFollowUpError) {
           problems.add(new Problem(origin(key, table), key + " " + violation.message()));
         }

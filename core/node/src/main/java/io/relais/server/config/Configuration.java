@@ -351,7 +351,7 @@ public record Configuration(
       ListenerConfiguration listener = listeners.get(i);
       String key = "listeners." + i + ".bind";
       if (listener.transport() == Transport.UNIX || listener.hostPort().port() != 0) {
-        String other = takenBy.putIfAbsent(place(listener), key);
+        String other = takenBy.putIfAbsent(addressWithInterface(listener), key);
         violations.require(
             other == null,
             key,
@@ -473,7 +473,7 @@ public record Configuration(
 
   /// Returns a listener's address together with its interface, because listeners on different
   /// interfaces may have the same address.
-  private static String place(ListenerConfiguration listener) {
+  private static String addressWithInterface(ListenerConfiguration listener) {
     return listener.bind()
         + (listener.bindInterface() == null ? "" : "%" + listener.bindInterface());
   }

@@ -27,13 +27,13 @@ public final class ConfigurationSchema {
   private static final JsonNode HIDDEN = new StringNode(Setting.SECRET);
 
   /// Settings that have a dedicated endpoint, mapped to that endpoint.
-  private static final Map<String, String> OWN_CALLS =
+  private static final Map<String, String> DEDICATED_ENDPOINTS =
       Map.of(
           "authorization.rules", "PUT /api/v1/authorization/rules",
           "rewrite", "PUT /api/v1/rewrite");
 
   /// Settings and sections that are specific to one machine, not to the whole cluster.
-  private static final List<String> OF_ONE_NODE =
+  private static final List<String> NODE_SPECIFIC_KEYS =
       List.of(
           "node",
           "cluster",
@@ -143,7 +143,7 @@ public final class ConfigurationSchema {
   ///
   /// @return null if the API can set it
   public @Nullable String problemWithSetting(String key) {
-    String endpoint = ownCall(key);
+    String endpoint = dedicatedEndpoint(key);
     if (endpoint != null) {
       return "is set by " + endpoint;
     }
@@ -156,14 +156,14 @@ public final class ConfigurationSchema {
       if (list == null && isSection(key)) {
         return unknown(key);
       }
-      return known.get().setBy() == SetBy.FILE ? ofTheFile(known.get().secret()) : null;
+      return known.get().setBy() == SetBy.FILE ? fileOnlyProblem(known.get().secret()) : null;
     }
     return unknown(key);
   }
 
   /// Returns the dedicated endpoint that sets this setting, or null if there is none.
-  static @Nullable String ownCall(String key) {
-    return OWN_CALLS.entrySet().stream()
+  static @Nullable String dedicatedEndpoint(String key) {
+    return DEDICATED_ENDPOINTS.entrySet().stream()
         .filter(
             endpoint -> key.equals(endpoint.getKey()) || key.startsWith(endpoint.getKey() + "."))
         .map(Map.Entry::getValue)
@@ -171,7 +171,7 @@ public final class ConfigurationSchema {
         .orElse(null);
   }
 
-  private static String ofTheFile(boolean secret) {
+  private static String fileOnlyProblem(boolean secret) {
     return secret
         ? "is a secret, which Relais does not store; set it in the file or in the environment"
         : "can only be set in the file, in the environment or with an option";
@@ -184,7 +184,7 @@ public final class ConfigurationSchema {
   public @Nullable String problemWithSharing(String key) {
     boolean isPath = key(key).filter(known -> known.type().endsWith("path")).isPresent();
     return isPath
-            || OF_ONE_NODE.stream()
+            || NODE_SPECIFIC_KEYS.stream()
                 .anyMatch(section -> key.equals(section) || key.startsWith(section + "."))
         ? "is specific to one node, so the API cannot change it in a cluster; set it in the node's"
             + " configuration file"
@@ -217,7 +217,7 @@ public final class ConfigurationSchema {
         String key = at + entry.name();
         String problem =
             entry.setBy() == SetBy.FILE
-                ? "cannot include " + key + ": it " + ofTheFile(entry.secret())
+                ? "cannot include " + key + ": it " + fileOnlyProblem(entry.secret())
                 : problemWithin(entry.schema(), inner, key + ".");
         if (problem != null) {
           return problem;

@@ -34,7 +34,7 @@ final class Overlay {
           "RELAIS_URL");
 
   /// The variables that Kubernetes sets in each pod for a service whose name begins with `relais`.
-  private static final Pattern OF_KUBERNETES =
+  private static final Pattern KUBERNETES_VARIABLE =
       Pattern.compile("RELAIS_(.*_)?(SERVICE_(HOST|PORT.*)|PORT(_\\d+_(TCP|UDP).*)?)");
 
   private static final int INDEX_MAX = 1_000;
@@ -87,7 +87,8 @@ final class Overlay {
               if (problem != null) {
                 warnings.add("Ignoring a setting made through the API: " + key + " " + problem);
               } else if (!keys.isNamedEntry(key)) {
-                lay(ConfigurationSchema.path(key), json, new Origin.Api(stored.revision(), key));
+                putJson(
+                    ConfigurationSchema.path(key), json, new Origin.Api(stored.revision(), key));
               }
             });
   }
@@ -116,7 +117,8 @@ final class Overlay {
                 present = child(present, step);
               }
               if (present == null) {
-                lay(ConfigurationSchema.path(key), json, new Origin.Api(stored.revision(), key));
+                putJson(
+                    ConfigurationSchema.path(key), json, new Origin.Api(stored.revision(), key));
               } else {
                 warnings.add(
                     "Ignoring a setting made through the API: "
@@ -132,7 +134,7 @@ final class Overlay {
     return named == null ? null : named.value();
   }
 
-  private void lay(List<String> path, JsonNode json, Origin origin) {
+  private void putJson(List<String> path, JsonNode json, Origin origin) {
     Value.Table within = table;
     for (String section : path.subList(0, path.size() - 1)) {
       Value.Named below = within.entries().get(section);
@@ -173,7 +175,8 @@ final class Overlay {
             .filter(name -> name.startsWith("RELAIS_"))
             .filter(
                 name ->
-                    !NOT_KEYS.contains(withoutFile(name)) && !OF_KUBERNETES.matcher(name).matches())
+                    !NOT_KEYS.contains(withoutFile(name))
+                        && !KUBERNETES_VARIABLE.matcher(name).matches())
             .sorted(Comparator.comparing(Overlay::withPaddedNumbers))
             .toList();
     for (String name : names) {

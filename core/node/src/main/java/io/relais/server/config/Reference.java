@@ -194,7 +194,7 @@ public final class Reference {
     if (effect(entry).isEmpty()) {
       return "";
     }
-    return ConfigurationSchema.ownCall(key) != null
+    return ConfigurationSchema.dedicatedEndpoint(key) != null
         ? "own call"
         : Spelling.kebab(keys.key(key).orElseThrow().setBy());
   }

@@ -42,7 +42,8 @@ public record RuleConfiguration(
                 "Whether the rule applies to retained messages, non-retained messages, or both.",
             defaultValue = "any")
         RuleRetain retain) {
-  private static final String OF_MESSAGES = "applies to messages, not to connecting; leave it out";
+  private static final String NOT_FOR_CONNECT =
+      "applies to messages, not to connecting; leave it out";
 
   public RuleConfiguration {
     Violations violations = new Violations();
@@ -55,8 +56,8 @@ public record RuleConfiguration(
     violations.require(problemWithId == null, "client-id", String.valueOf(problemWithId));
     violations.range("max-qos", maxQos, 0, 2);
     boolean isAboutMessages = action != RuleAction.CONNECT;
-    violations.require(isAboutMessages || maxQos == 2, "max-qos", OF_MESSAGES);
-    violations.require(isAboutMessages || retain == RuleRetain.ANY, "retain", OF_MESSAGES);
+    violations.require(isAboutMessages || maxQos == 2, "max-qos", NOT_FOR_CONNECT);
+    violations.require(isAboutMessages || retain == RuleRetain.ANY, "retain", NOT_FOR_CONNECT);
     if (address != null) {
       try {
         AddressRange.parse(address);

@@ -67,7 +67,7 @@ class DeclarationsTest {
   }
 
   @Test
-  void it_removes_only_what_was_declared() {
+  void only_previously_declared_objects_are_removed() {
     notes.putAll(Map.of("own", new Note(1, null), "adopted", new Note(1, null)));
     assertThat(apply("notes: { adopted: { line-count: 1 }, new: { line-count: 2 } }").adopted())
         .isOne();
@@ -81,7 +81,7 @@ class DeclarationsTest {
   }
 
   @Test
-  void a_second_run_writes_nothing_and_undoes_what_others_have_changed() {
+  void a_second_run_writes_nothing_except_to_undo_outside_changes() {
     String yaml = "notes: { a: { line-count: 1, secret: hush } }";
     apply(yaml);
     var declared = Map.copyOf(store.texts("declared"));
@@ -94,7 +94,7 @@ class DeclarationsTest {
   }
 
   @Test
-  void all_mistakes_are_named_and_nothing_changes() {
+  void all_errors_are_reported_and_nothing_changes() {
     assertThatThrownBy(
             () ->
                 apply(

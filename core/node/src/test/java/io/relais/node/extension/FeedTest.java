@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class FeedTest {
   private final Feed feed = new Feed("test", 100);
-  private final List<String> heard = new CopyOnWriteArrayList<>();
+  private final List<String> received = new CopyOnWriteArrayList<>();
 
   @AfterEach
   void close() {
@@ -19,7 +19,7 @@ class FeedTest {
 
   private void offer(String... events) {
     for (String text : events) {
-      feed.offer(60, () -> heard.add(text));
+      feed.offer(60, () -> received.add(text));
     }
   }
 
@@ -28,14 +28,14 @@ class FeedTest {
   }
 
   @Test
-  void beyond_its_bytes_it_counts_what_it_drops_until_the_listener_has_caught_up() {
+  void events_over_the_byte_limit_are_dropped_and_counted_until_the_listener_catches_up() {
     offer("a", "b", "c", "d");
-    feed.start(() -> heard.add("first"));
+    feed.start(() -> received.add("first"));
     catchUp();
     offer("e");
     catchUp();
 
-    assertThat(heard).containsExactly("first", "a", "b", "e");
+    assertThat(received).containsExactly("first", "a", "b", "e");
     assertThat(feed.dropped()).isEqualTo(2);
   }
 
@@ -50,7 +50,7 @@ class FeedTest {
     feed.start(() -> {});
     feed.finish();
 
-    assertThat(heard).containsExactly("a");
+    assertThat(received).containsExactly("a");
   }
 
   @Test
@@ -62,15 +62,15 @@ class FeedTest {
     feed.finish();
 
     assertThat(waiter).isCompleted();
-    assertThat(heard).isEmpty();
+    assertThat(received).isEmpty();
   }
 
   @Test
   void a_listener_does_not_wait_for_itself() {
-    feed.offer(1, () -> heard.add("done " + feed.caughtUp(Thread.currentThread()).isDone()));
+    feed.offer(1, () -> received.add("done " + feed.caughtUp(Thread.currentThread()).isDone()));
     feed.start(() -> {});
     catchUp();
 
-    assertThat(heard).containsExactly("done true");
+    assertThat(received).containsExactly("done true");
   }
 }

@@ -45,7 +45,7 @@ class GuardedSinkTest {
   }
 
   @Test
-  void a_server_that_is_down_is_no_failure_of_the_plugin() {
+  void a_server_that_is_down_does_not_count_as_a_plugin_failure() {
     Sink sink =
         guarded(
             (_, _) -> {

@@ -27,7 +27,7 @@ class PortAdviceTest {
   PortAdviceTest() throws IOException {}
 
   @Test
-  void a_listener_blames_mosquitto_and_gets_an_option_with_another_port() {
+  void advice_for_a_listener_mentions_mosquitto_and_suggests_another_port() {
     assertThat(advise(failure, false, false, "listeners.0.bind=" + address))
         .hasCause(failure)
         .hasMessageContaining("Port " + taken.getLocalPort() + " is in use")
@@ -45,7 +45,7 @@ class PortAdviceTest {
   }
 
   @Test
-  void the_port_of_the_api_counts_only_if_the_node_has_an_api() {
+  void the_api_port_is_checked_only_if_the_node_has_an_api() {
     String[] settings = {"listeners.0.bind=127.0.0.1:0", "admin.bind=" + address};
 
     assertThat(advise(failure, false, true, settings))

@@ -44,7 +44,7 @@ class SecretsTest {
   }
 
   @Test
-  void a_cluster_encrypts_only_after_it_is_finalized_and_stays_whole() {
+  void a_cluster_encrypts_only_after_it_is_finalized_and_keeps_the_key_in_backups() {
     store.format = 3;
     Running node = start();
     node.tokens.put("a", "grün");
@@ -131,8 +131,8 @@ class SecretsTest {
   }
 
   @Test
-  void a_configured_key_leaves_the_file_unless_that_is_where_it_is_configured(@TempDir Path data)
-      throws IOException {
+  void a_configured_key_is_removed_from_the_key_file_unless_it_is_configured_there(
+      @TempDir Path data) throws IOException {
     String configuredKey = "a".repeat(32);
     String other = "b".repeat(32);
     Path file = Files.writeString(data.resolve("secret.key"), configuredKey);

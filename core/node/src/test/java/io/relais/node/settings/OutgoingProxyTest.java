@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OutgoingProxyTest {
-  private static final ProxyConfiguration FOLLOWS =
+  private static final ProxyConfiguration FROM_ENVIRONMENT =
       new ProxyConfiguration("environment", List.of("own.example"));
 
   @ParameterizedTest
@@ -33,19 +33,22 @@ class OutgoingProxyTest {
     "https://db:8086, DIRECT",
     "https://db, HTTP"
   })
-  void the_variables_decide_except_for_loopback(URI url, Proxy.Type type) throws IOException {
+  void environment_variables_select_the_proxy_except_for_loopback(URI url, Proxy.Type type)
+      throws IOException {
     var proxy =
         new OutgoingProxy(
-            FOLLOWS,
+            FROM_ENVIRONMENT,
             Map.of("https_proxy", "proxy:3128", "NO_PROXY", ".svc, 10.0.0.0/8,fd00::/8,db:8086,"));
 
     assertThat(proxy.select(url)).extracting(Proxy::type).containsExactly(type);
   }
 
   @Test
-  void a_login_is_refused_without_its_password() {
+  void a_proxy_url_with_a_login_is_refused_without_revealing_the_password() {
     assertThatThrownBy(
-            () -> new OutgoingProxy(FOLLOWS, Map.of("HTTPS_PROXY", "http://ann:hush@proxy:3128")))
+            () ->
+                new OutgoingProxy(
+                    FROM_ENVIRONMENT, Map.of("HTTPS_PROXY", "http://ann:hush@proxy:3128")))
         .hasMessageStartingWith("HTTPS_PROXY has a user name")
         .hasMessageNotContaining("hush");
   }

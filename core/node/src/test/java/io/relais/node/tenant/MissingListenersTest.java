@@ -59,7 +59,8 @@ class MissingListenersTest {
   }
 
   @Test
-  void only_an_isolated_copy_starts_without_a_listener_that_its_file_names() throws IOException {
+  void only_an_isolated_copy_starts_if_its_configuration_refers_to_a_missing_listener()
+      throws IOException {
     assertThat(drill(LISTENERS + BY_LISTENER + RULE).warnings())
         .filteredOn(warning -> warning.contains("'devices'; the listeners are " + DRILL))
         .hasSize(2);
@@ -80,7 +81,7 @@ class MissingListenersTest {
   }
 
   @Test
-  void a_substitute_for_a_listener_that_may_have_been_for_tenants_only_is_so_too() {
+  void a_substitute_for_a_possibly_tenants_only_listener_is_also_tenants_only() {
     assertThat(tenantsOnly(drill(LISTENERS + BY_USER))).containsExactly(DRILL);
     assertThat(tenantsOnly(drill(BY_USER))).containsExactly(DRILL);
   }
@@ -154,7 +155,7 @@ class MissingListenersTest {
   }
 
   @Test
-  void a_listener_with_rules_of_its_own_is_no_substitute() {
+  void a_listener_with_its_own_rules_is_not_a_substitute() {
     List<Rule> rules =
         List.of(rule(Rule.Effect.DENY, "devices"), rule(Rule.Effect.ALLOW, "backend"));
 

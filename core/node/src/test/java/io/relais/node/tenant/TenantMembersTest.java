@@ -95,7 +95,7 @@ class TenantMembersTest {
   }
 
   @Test
-  void a_release_spares_the_members_that_have_a_tenant() {
+  void releasing_former_members_keeps_the_members_that_still_have_a_tenant() {
     members.record(ACME);
 
     assertThat(members.release(configuration("tenants.acme.groups=acme"), _ -> true))

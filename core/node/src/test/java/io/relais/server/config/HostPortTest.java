@@ -15,7 +15,7 @@ class HostPortTest {
   }
 
   @Test
-  void only_loopback_is_loopback() {
+  void only_loopback_addresses_and_localhost_count_as_loopback() {
     for (String local :
         new String[] {
           "127.0.0.1:1", "127.8.9.1:1", "[::1]:1", "[0:0:0:0:0:0:0:1]:1", "localhost:1"
@@ -31,7 +31,7 @@ class HostPortTest {
   }
 
   @Test
-  void what_is_no_address_says_how_to_write_one() {
+  void invalid_addresses_are_rejected() {
     for (String invalid :
         new String[] {"", "1883", ":1883", "::1:1883", "host", "host:", "host:65536", "a b:1"}) {
       assertThatIllegalArgumentException().as(invalid).isThrownBy(() -> HostPort.parse(invalid));

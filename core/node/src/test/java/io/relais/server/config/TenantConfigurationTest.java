@@ -25,7 +25,7 @@ class TenantConfigurationTest {
     "groups=staff, which also belongs to the tenant acme",
     "listeners=misspelled, the listeners are"
   })
-  void what_would_let_tenants_meet_is_refused(String setting, String reason) {
+  void settings_that_would_break_tenant_isolation_are_refused(String setting, String reason) {
     assertThatThrownBy(() -> besideAcme("tenants.other." + setting)).hasMessageContaining(reason);
   }
 
@@ -35,7 +35,7 @@ class TenantConfigurationTest {
   }
 
   @Test
-  void tenants_by_login_get_a_warning_without_a_listener_for_tenants_only() {
+  void login_based_tenants_cause_a_warning_without_a_tenants_only_listener() {
     Configuration all = besideAcme("tenants.other.users=bob");
 
     assertThat(TenantConfiguration.warning(all.tenants(), all.listeners()).orElseThrow())

@@ -27,7 +27,7 @@ final class AnswerBody extends OutputStream {
   }
 
   /// Whether the body is complete.
-  boolean isWhole() {
+  boolean isComplete() {
     return switch (kind) {
       case NONE -> true;
       case LENGTH -> left == 0;

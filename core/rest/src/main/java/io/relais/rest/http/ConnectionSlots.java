@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 /// Owner: any thread; the state is guarded by this object's lock.
 final class ConnectionSlots {
   private final int max;
-  private final int ofAddressMax;
+  private final int maxPerAddress;
   private final Set<HttpConnection> all = new HashSet<>();
   private final Set<HttpConnection> replaceable = new LinkedHashSet<>(); // oldest first
-  private final Map<String, Integer> ofAddress = new HashMap<>();
+  private final Map<String, Integer> countByAddress = new HashMap<>();
 
   public ConnectionSlots(int max, int maxPerAddress) {
     this.max = max;
-    this.ofAddressMax = maxPerAddress;
+    this.maxPerAddress = maxPerAddress;
   }
 
   /// The connection that must close, and the reason.
@@ -34,7 +34,7 @@ final class ConnectionSlots {
   /// @return the connection that must close, which can be the new one, or null if none has to
   synchronized @Nullable Leaving enter(HttpConnection connection) {
     Leaving leaving = null;
-    if (ofAddress.getOrDefault(connection.address(), 0) >= ofAddressMax) {
+    if (countByAddress.getOrDefault(connection.address(), 0) >= maxPerAddress) {
       leaving = new Leaving(oldest(connection.address(), connection), Reason.ADDRESS);
     } else if (all.size() >= max) {
       leaving = new Leaving(oldest(null, connection), Reason.CONNECTIONS);
@@ -47,7 +47,7 @@ final class ConnectionSlots {
     }
     all.add(connection);
     replaceable.add(connection);
-    ofAddress.merge(connection.address(), 1, Integer::sum);
+    countByAddress.merge(connection.address(), 1, Integer::sum);
     return leaving;
   }
 
@@ -81,7 +81,7 @@ final class ConnectionSlots {
   synchronized void leave(HttpConnection connection) {
     if (all.remove(connection)) {
       replaceable.remove(connection);
-      ofAddress.computeIfPresent(
+      countByAddress.computeIfPresent(
           connection.address(), (unused, count) -> count == 1 ? null : count - 1);
     }
   }

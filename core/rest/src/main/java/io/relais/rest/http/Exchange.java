@@ -23,10 +23,10 @@ public final class Exchange {
   private final HttpConnection connection;
   private final RequestHead head;
   private final RequestBody body;
-  private final Headers answerHeaders = new Headers();
+  private final Headers responseHeaders = new Headers();
   private int status = -1;
-  private boolean goesOn;
-  private @Nullable AnswerBody answer;
+  private boolean keepAlive;
+  private @Nullable AnswerBody responseBody;
 
   Exchange(HttpConnection connection, RequestHead head) {
     this.connection = connection;
@@ -76,12 +76,12 @@ public final class Exchange {
 
   /// Protects the connection from being evicted by a new connection. Call this when the whole
   /// request has arrived and the caller is authenticated.
-  public void keepPlace() {
-    connection.places().keep(connection);
+  public void protectFromEviction() {
+    connection.slots().keep(connection);
   }
 
   public Headers getResponseHeaders() {
-    return answerHeaders;
+    return responseHeaders;
   }
 
   /// @return the status code, or -1 if the response has not started
@@ -103,36 +103,36 @@ public final class Exchange {
     if (length < 0 || isHead) {
       kind = AnswerBody.Kind.NONE;
       if (!isHead && status != 204 && status != 304) {
-        answerHeaders.set("Content-Length", "0");
+        responseHeaders.set("Content-Length", "0");
       }
     } else if (length > 0) {
       kind = AnswerBody.Kind.LENGTH;
-      answerHeaders.set("Content-Length", Long.toString(length));
+      responseHeaders.set("Content-Length", Long.toString(length));
     } else if (head.isHttp11()) {
       kind = AnswerBody.Kind.CHUNKS;
-      answerHeaders.set("Transfer-Encoding", "chunked");
+      responseHeaders.set("Transfer-Encoding", "chunked");
     } else {
       kind = AnswerBody.Kind.CLOSE;
     }
-    goesOn = head.goesOn() && body.isRead() && kind != AnswerBody.Kind.CLOSE;
-    if (!goesOn) {
-      answerHeaders.set("Connection", "close");
+    keepAlive = head.isKeepAlive() && body.isRead() && kind != AnswerBody.Kind.CLOSE;
+    if (!keepAlive) {
+      responseHeaders.set("Connection", "close");
     }
     if (length != 0) {
-      connection.places().release(connection);
+      connection.slots().release(connection);
     }
-    answerHeaders.set("Date", DATE.format(Instant.now()));
+    responseHeaders.set("Date", DATE.format(Instant.now()));
     var text = new StringBuilder("HTTP/1.1 ").append(status).append(" \r\n");
-    answerHeaders.forEach(
+    responseHeaders.forEach(
         (name, values) ->
             values.forEach(value -> text.append(name).append(": ").append(value).append("\r\n")));
     OutputStream out = connection.out();
     out.write(RequestHead.bytes(text.append("\r\n").toString()));
-    answer = new AnswerBody(out, kind, Math.max(0, length));
+    responseBody = new AnswerBody(out, kind, Math.max(0, length));
   }
 
   public OutputStream getResponseBody() {
-    AnswerBody stream = answer;
+    AnswerBody stream = responseBody;
     if (stream == null) {
       throw new IllegalStateException("The response has not started");
     }
@@ -151,6 +151,6 @@ public final class Exchange {
   /// @return whether another request can follow on this connection
   boolean finish() throws IOException {
     connection.out().flush();
-    return goesOn && answer != null && answer.isWhole();
+    return keepAlive && responseBody != null && responseBody.isComplete();
   }
 }

@@ -38,7 +38,7 @@ final class HttpConnection implements Runnable {
 
   private final WebServer server;
   private final Socket socket;
-  private final ConnectionSlots places;
+  private final ConnectionSlots slots;
   private final String address;
   private Socket stream;
   private InputStream in = InputStream.nullInputStream();
@@ -47,15 +47,15 @@ final class HttpConnection implements Runnable {
   private int from;
   private int to;
   private volatile long deadlineNanos;
-  private volatile boolean waits;
-  private volatile @Nullable Reason late;
+  private volatile boolean hasDeadline;
+  private volatile @Nullable Reason timeoutReason;
 
   /// @param address the address block whose limits apply
   HttpConnection(WebServer server, Socket socket, ConnectionSlots slots, String address) {
     this.server = server;
     this.socket = socket;
     this.stream = socket;
-    this.places = slots;
+    this.slots = slots;
     this.address = address;
   }
 
@@ -68,8 +68,8 @@ final class HttpConnection implements Runnable {
     return socket;
   }
 
-  ConnectionSlots places() {
-    return places;
+  ConnectionSlots slots() {
+    return slots;
   }
 
   boolean isSecure() {
@@ -87,14 +87,14 @@ final class HttpConnection implements Runnable {
     } catch (RuntimeException e) {
       LOG.error("A request from {} failed", address, e);
     } finally {
-      places.leave(this);
+      slots.leave(this);
       abort();
       server.budget().giveBack(buffer.length - BUFFER_BYTES);
     }
   }
 
   void serveAll() throws IOException {
-    await(REQUEST_SECONDS, Reason.TIME);
+    startTimeout(REQUEST_SECONDS, Reason.TIME);
     stream = server.secured(socket);
     in = stream.getInputStream();
     out = new BufferedOutputStream(new DeadlineOutputStream(stream.getOutputStream()));
@@ -102,7 +102,7 @@ final class HttpConnection implements Runnable {
     while (more) {
       more = serve();
     }
-    await(DRAIN_SECONDS, null);
+    startTimeout(DRAIN_SECONDS, null);
     stream.close();
   }
 
@@ -111,14 +111,14 @@ final class HttpConnection implements Runnable {
   /// @return whether the connection stays open
   private boolean serve() throws IOException {
     shrink();
-    places.release(this);
+    slots.release(this);
     if (from == to) {
-      await(IDLE_SECONDS, null);
+      startTimeout(IDLE_SECONDS, null);
       if (!fill()) {
         return false;
       }
     }
-    await(REQUEST_SECONDS, Reason.TIME);
+    startTimeout(REQUEST_SECONDS, Reason.TIME);
     RequestHead head;
     try {
       int end = headEnd();
@@ -271,7 +271,7 @@ final class HttpConnection implements Runnable {
   }
 
   void shutdownOutput() throws IOException {
-    await(DRAIN_SECONDS, null);
+    startTimeout(DRAIN_SECONDS, null);
     stream.shutdownOutput();
   }
 
@@ -292,10 +292,10 @@ final class HttpConnection implements Runnable {
     @Override
     public void write(byte[] bytes, int at, int count) throws IOException {
       for (int done = 0; done < count; done += PIECE_BYTES) {
-        await(PIECE_SECONDS, Reason.TIME);
+        startTimeout(PIECE_SECONDS, Reason.TIME);
         to.write(bytes, at + done, Math.min(PIECE_BYTES, count - done));
       }
-      waits = false;
+      hasDeadline = false;
     }
 
     @Override
@@ -309,29 +309,29 @@ final class HttpConnection implements Runnable {
   /// Starts a timeout for the client.
   ///
   /// @param reason the reason to count if the timeout expires, or null to count nothing
-  private void await(long seconds, @Nullable Reason reason) {
-    late = reason;
+  private void startTimeout(long seconds, @Nullable Reason reason) {
+    timeoutReason = reason;
     deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-    waits = true;
+    hasDeadline = true;
   }
 
   /// Restarts the request timeout, after `100 Continue` or after a large part of the request has
   /// arrived.
-  void awaitRequest() {
-    await(REQUEST_SECONDS, Reason.TIME);
+  void restartRequestTimeout() {
+    startTimeout(REQUEST_SECONDS, Reason.TIME);
   }
 
   /// Cancels the timeout because the request has arrived. From now on, the client is waiting for
   /// the node.
   void arrived() {
-    waits = false;
+    hasDeadline = false;
   }
 
   /// Closes the connection if the client's timeout has expired. May be called from any thread.
-  void endIfLate(long nowNanos) {
-    if (waits && nowNanos - deadlineNanos > 0) {
-      waits = false;
-      Reason reason = late;
+  void abortIfTimedOut(long nowNanos) {
+    if (hasDeadline && nowNanos - deadlineNanos > 0) {
+      hasDeadline = false;
+      Reason reason = timeoutReason;
       if (reason != null) {
         server.refusals().count(reason);
       }

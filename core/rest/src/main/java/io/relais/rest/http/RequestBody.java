@@ -12,15 +12,15 @@ final class RequestBody extends InputStream {
 
   /// The request timeout restarts each time this many bytes have been read. Only a file upload can
   /// be that large.
-  private static final int PACE_BYTES = 2 << 20;
+  private static final int TIMEOUT_RESTART_BYTES = 2 << 20;
 
   private final HttpConnection connection;
   private final boolean chunked;
   private boolean waitsForContinue;
-  private boolean begun;
+  private boolean hasReadChunk;
   private long left;
   private boolean ended;
-  private long unpaced;
+  private long bytesSinceRestart;
 
   RequestBody(HttpConnection connection, RequestHead head) {
     this.connection = connection;
@@ -53,7 +53,7 @@ final class RequestBody extends InputStream {
       waitsForContinue = false;
       connection.out().write(RequestHead.bytes("HTTP/1.1 100 Continue\r\n\r\n"));
       connection.out().flush();
-      connection.awaitRequest();
+      connection.restartRequestTimeout();
     }
     if (chunked && left == 0) {
       beginChunk();
@@ -66,10 +66,10 @@ final class RequestBody extends InputStream {
       throw new EOFException("The body ended before it was complete");
     }
     left -= read;
-    unpaced += read;
-    if (unpaced >= PACE_BYTES) {
-      unpaced = 0;
-      connection.awaitRequest();
+    bytesSinceRestart += read;
+    if (bytesSinceRestart >= TIMEOUT_RESTART_BYTES) {
+      bytesSinceRestart = 0;
+      connection.restartRequestTimeout();
     }
     if (left == 0 && !chunked) {
       end();
@@ -78,10 +78,10 @@ final class RequestBody extends InputStream {
   }
 
   private void beginChunk() throws IOException {
-    if (begun && !line().isEmpty()) {
+    if (hasReadChunk && !line().isEmpty()) {
       throw new IOException("A chunk is longer than its declared size");
     }
-    begun = true;
+    hasReadChunk = true;
     String size = line().split(";", 2)[0].strip();
     if (size.isEmpty()
         || size.length() > HEX_DIGITS_MAX

@@ -16,7 +16,7 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
 
   private static final int HEADERS_MAX = 100;
   private static final int LENGTH_DIGITS_MAX = 18;
-  private static final String MARKS = "!#$%&'*+-.^_`|~";
+  private static final String TOKEN_SYMBOLS = "!#$%&'*+-.^_`|~";
 
   /// Converts the text of a head to bytes.
   static byte[] bytes(String text) {
@@ -85,7 +85,7 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
                     (c >= 'a' && c <= 'z')
                         || (c >= 'A' && c <= 'Z')
                         || (c >= '0' && c <= '9')
-                        || MARKS.indexOf(c) >= 0);
+                        || TOKEN_SYMBOLS.indexOf(c) >= 0);
   }
 
   private static URI uri(String target) throws BadRequestException {
@@ -129,7 +129,7 @@ record RequestHead(String method, URI uri, boolean isHttp11, Headers headers, lo
   }
 
   /// Whether the client wants to keep the connection open for another request.
-  boolean goesOn() {
+  boolean isKeepAlive() {
     return isHttp11
         && headers.getOrDefault("Connection", List.of()).stream()
             .noneMatch(value -> value.toLowerCase(Locale.ROOT).contains("close"));

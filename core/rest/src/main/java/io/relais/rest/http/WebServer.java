@@ -24,12 +24,12 @@ import org.slf4j.LoggerFactory;
 ///
 /// Owner: the caller that started the server, which must also close it. Limits: [#CONNECTIONS_MAX]
 /// connections from this machine and the same number from other machines, with up to
-/// [#OF_ADDRESS_MAX] per remote address. Large requests share a budget of [#LARGE_BYTES_MAX] before
-/// their token is checked.
+/// [#PER_ADDRESS_MAX] per remote address. Large requests share a budget of [#LARGE_BYTES_MAX]
+/// before their token is checked.
 public final class WebServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(WebServer.class);
   private static final int CONNECTIONS_MAX = 500;
-  private static final int OF_ADDRESS_MAX = 100;
+  private static final int PER_ADDRESS_MAX = 100;
   private static final int LARGE_BYTES_MAX = 8 << 20;
   private static final int BACKLOG = 256;
   private static final long POLL_INTERVAL_MILLIS = 500;
@@ -44,8 +44,9 @@ public final class WebServer implements AutoCloseable {
   private final @Nullable ServerTls tls;
   private final Refusals refusals;
   private final ByteBudget budget = new ByteBudget(LARGE_BYTES_MAX);
-  private final ConnectionSlots here = new ConnectionSlots(CONNECTIONS_MAX, Integer.MAX_VALUE);
-  private final ConnectionSlots elsewhere = new ConnectionSlots(CONNECTIONS_MAX, OF_ADDRESS_MAX);
+  private final ConnectionSlots localSlots =
+      new ConnectionSlots(CONNECTIONS_MAX, Integer.MAX_VALUE);
+  private final ConnectionSlots remoteSlots = new ConnectionSlots(CONNECTIONS_MAX, PER_ADDRESS_MAX);
   private final ExecutorService connections = Threads.onePerTask();
   private volatile Handler handler;
 
@@ -75,7 +76,7 @@ public final class WebServer implements AutoCloseable {
     Thread.ofPlatform().daemon().name("relais-admin-accept").start(this::accept);
     var unused =
         timer.scheduleWithFixedDelay(
-            () -> endLate(System.nanoTime()),
+            () -> abortTimedOut(System.nanoTime()),
             POLL_INTERVAL_MILLIS,
             POLL_INTERVAL_MILLIS,
             TimeUnit.MILLISECONDS);
@@ -112,7 +113,8 @@ public final class WebServer implements AutoCloseable {
   }
 
   private void admit(Socket peer) {
-    ConnectionSlots slots = Loopback.isAddress(peer.getRemoteSocketAddress()) ? here : elsewhere;
+    ConnectionSlots slots =
+        Loopback.isAddress(peer.getRemoteSocketAddress()) ? localSlots : remoteSlots;
     var connection = new HttpConnection(this, peer, slots, AddressBlock.of(peer.getInetAddress()));
     ConnectionSlots.Leaving leaving = slots.enter(connection);
     if (leaving != null) {
@@ -126,9 +128,9 @@ public final class WebServer implements AutoCloseable {
   }
 
   /// Closes connections whose clients are too slow.
-  void endLate(long now) {
-    for (ConnectionSlots slots : List.of(here, elsewhere)) {
-      slots.all().forEach(connection -> connection.endIfLate(now));
+  void abortTimedOut(long now) {
+    for (ConnectionSlots slots : List.of(localSlots, remoteSlots)) {
+      slots.all().forEach(connection -> connection.abortIfTimedOut(now));
     }
   }
 
@@ -162,8 +164,8 @@ public final class WebServer implements AutoCloseable {
     } catch (IOException e) {
       LOG.debug("The API did not shut down cleanly: {}", e.toString());
     }
-    here.all().forEach(HttpConnection::abort);
-    elsewhere.all().forEach(HttpConnection::abort);
+    localSlots.all().forEach(HttpConnection::abort);
+    remoteSlots.all().forEach(HttpConnection::abort);
     connections.shutdownNow();
   }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class ConnectionSlotsTest {
   private final WebServer server;
-  private final ConnectionSlots places = new ConnectionSlots(4, 2);
+  private final ConnectionSlots slots = new ConnectionSlots(4, 2);
 
   ConnectionSlotsTest() throws IOException {
     server =
@@ -27,47 +27,47 @@ class ConnectionSlotsTest {
   }
 
   private HttpConnection from(String address) {
-    return new HttpConnection(server, new Socket(), places, address);
+    return new HttpConnection(server, new Socket(), slots, address);
   }
 
   @Test
-  void the_oldest_makes_room_first_of_the_same_address() {
+  void the_oldest_connection_is_evicted_preferring_one_from_the_same_address() {
     HttpConnection oldest = from("a");
     HttpConnection first = from("b");
     HttpConnection second = from("b");
     HttpConnection third = from("b");
     HttpConnection fourth = from("c");
     HttpConnection last = from("d");
-    assertThat(places.enter(oldest)).isNull();
-    assertThat(places.enter(first)).isNull();
-    assertThat(places.enter(second)).isNull();
+    assertThat(slots.enter(oldest)).isNull();
+    assertThat(slots.enter(first)).isNull();
+    assertThat(slots.enter(second)).isNull();
 
-    assertThat(places.enter(third)).isEqualTo(new Leaving(first, Reason.ADDRESS));
-    assertThat(places.enter(fourth)).isNull();
-    assertThat(places.enter(last)).isEqualTo(new Leaving(oldest, Reason.CONNECTIONS));
-    places.leave(oldest); // as the connection's thread does when it notices the eviction
-    assertThat(places.all()).containsExactlyInAnyOrder(second, third, fourth, last);
+    assertThat(slots.enter(third)).isEqualTo(new Leaving(first, Reason.ADDRESS));
+    assertThat(slots.enter(fourth)).isNull();
+    assertThat(slots.enter(last)).isEqualTo(new Leaving(oldest, Reason.CONNECTIONS));
+    slots.leave(oldest); // as the connection's thread does when it notices the eviction
+    assertThat(slots.all()).containsExactlyInAnyOrder(second, third, fourth, last);
   }
 
   @Test
-  void who_signed_in_keeps_the_place_until_the_answer() {
+  void an_authenticated_connection_keeps_its_slot_until_the_response() {
     HttpConnection authenticated = from("a");
     HttpConnection anonymous = from("a");
     HttpConnection next = from("a");
-    places.enter(authenticated);
-    places.keep(authenticated);
-    places.enter(anonymous);
-    assertThat(places.enter(next)).isEqualTo(new Leaving(anonymous, Reason.ADDRESS));
-    places.keep(next);
+    slots.enter(authenticated);
+    slots.keep(authenticated);
+    slots.enter(anonymous);
+    assertThat(slots.enter(next)).isEqualTo(new Leaving(anonymous, Reason.ADDRESS));
+    slots.keep(next);
     HttpConnection refused = from("a");
-    assertThat(places.enter(refused)).isEqualTo(new Leaving(refused, Reason.ADDRESS));
+    assertThat(slots.enter(refused)).isEqualTo(new Leaving(refused, Reason.ADDRESS));
 
-    places.release(authenticated);
-    assertThat(places.enter(refused)).isEqualTo(new Leaving(authenticated, Reason.ADDRESS));
+    slots.release(authenticated);
+    assertThat(slots.enter(refused)).isEqualTo(new Leaving(authenticated, Reason.ADDRESS));
   }
 
   @Test
-  void an_ipv6_network_is_one_address() throws IOException {
+  void an_ipv6_network_counts_as_one_address() throws IOException {
     assertThat(AddressBlock.of(InetAddress.getByName("2001:db8:1:2::1")))
         .isEqualTo(AddressBlock.of(InetAddress.getByName("2001:db8:1:2:ffff::9")))
         .isNotEqualTo(AddressBlock.of(InetAddress.getByName("2001:db8:1:3::1")));

@@ -45,13 +45,14 @@ class HttpFuzzTest implements FuzzTarget {
   private static String outcome(List<byte[]> pieces) throws IOException {
     var requests = new StringBuilder();
     var client = new Client(pieces);
-    try (var server = new WebServer(null, new Refusals(), exchange -> answer(exchange, requests))) {
+    try (var server =
+        new WebServer(null, new Refusals(), exchange -> respond(exchange, requests))) {
       new HttpConnection(server, client, new ConnectionSlots(1, 1), "client").serveAll();
     }
-    return requests + client.answers.toString(ISO_8859_1).replaceAll("Date: .*", "");
+    return requests + client.responses.toString(ISO_8859_1).replaceAll("Date: .*", "");
   }
 
-  private static void answer(Exchange exchange, StringBuilder requests) throws IOException {
+  private static void respond(Exchange exchange, StringBuilder requests) throws IOException {
     requests.append(exchange.getRequestMethod()).append(' ').append(exchange.getRequestURI());
     requests.append(new TreeMap<>(exchange.getRequestHeaders()));
     try {
@@ -65,7 +66,7 @@ class HttpFuzzTest implements FuzzTarget {
 
   /// A fake socket that is not connected. Each read returns at most one piece of the input.
   private static final class Client extends Socket {
-    final ByteArrayOutputStream answers = new ByteArrayOutputStream();
+    final ByteArrayOutputStream responses = new ByteArrayOutputStream();
     private final InputStream sent;
 
     Client(List<byte[]> pieces) {
@@ -81,7 +82,7 @@ class HttpFuzzTest implements FuzzTarget {
 
     @Override
     public OutputStream getOutputStream() {
-      return answers;
+      return responses;
     }
 
     @Override

@@ -41,7 +41,7 @@ class WebServerTest {
 
   @BeforeEach
   void start() {
-    server.start(this::answer, timer);
+    server.start(this::respond, timer);
   }
 
   @AfterEach
@@ -56,11 +56,11 @@ class WebServerTest {
 
   /// Echoes the request's method and body, except on the special paths `/deaf`, `/stream` and
   /// `/large`.
-  private void answer(Exchange exchange) throws IOException {
+  private void respond(Exchange exchange) throws IOException {
     switch (exchange.getRequestURI().getPath()) {
       case "/deaf" -> exchange.sendResponseHeaders(401, -1);
       case "/stream" -> {
-        exchange.keepPlace();
+        exchange.protectFromEviction();
         exchange.sendResponseHeaders(200, 0);
         try (OutputStream out = exchange.getResponseBody()) {
           out.write("begun".getBytes(ISO_8859_1));
@@ -100,7 +100,7 @@ class WebServerTest {
     return socket;
   }
 
-  private String ask(String text) throws IOException {
+  private String fetch(String text) throws IOException {
     return new String(send(text).getInputStream().readAllBytes(), ISO_8859_1);
   }
 
@@ -113,9 +113,9 @@ class WebServerTest {
   }
 
   @Test
-  void requests_follow_each_other_on_a_connection_whatever_their_bodies() throws IOException {
+  void pipelined_requests_work_with_every_kind_of_body() throws IOException {
     String responses =
-        ask(
+        fetch(
             "POST / HTTP/1.1\r\n"
                 + "Host: a\r\n"
                 + "Content-Length: 3\r\n\r\n"
@@ -145,11 +145,11 @@ class WebServerTest {
   }
 
   @Test
-  void an_answer_can_be_read_though_its_request_was_not() throws IOException {
+  void the_response_arrives_even_if_the_server_did_not_read_the_request_body() throws IOException {
     String body = "x".repeat(4 << 20);
 
     String response =
-        ask(
+        fetch(
             "POST /deaf HTTP/1.1\r\nHost: a\r\nContent-Length: "
                 + body.length()
                 + "\r\n\r\n"
@@ -178,17 +178,17 @@ class WebServerTest {
         GET + "Transfer-Encoding: gzip, chunked\r\n",
         "GET / HTTP/1.0\r\nTransfer-Encoding: chunked\r\n",
       })
-  void what_could_be_read_in_two_ways_is_refused(String head) throws IOException {
-    assertThat(ask(head + "\r\n"))
+  void malformed_or_ambiguous_requests_are_refused(String head) throws IOException {
+    assertThat(fetch(head + "\r\n"))
         .startsWith("HTTP/1.1 400")
         .contains("application/problem+json", "\"detail\":");
     assertThat(refusals.get(Reason.MALFORMED)).isEqualTo(1);
   }
 
   @Test
-  void heads_without_end_are_refused_alone_and_in_sum() throws Exception {
-    assertThat(ask(GET + "a: b\r\n".repeat(200) + "\r\n")).startsWith("HTTP/1.1 431");
-    assertThat(ask(GET + "A: " + "b".repeat(HttpConnection.HEAD_BYTES_MAX)))
+  void header_size_is_limited_per_request_and_in_total() throws Exception {
+    assertThat(fetch(GET + "a: b\r\n".repeat(200) + "\r\n")).startsWith("HTTP/1.1 431");
+    assertThat(fetch(GET + "A: " + "b".repeat(HttpConnection.HEAD_BYTES_MAX)))
         .startsWith("HTTP/1.1 431");
     assertThat(refusals.get(Reason.HEAD)).isEqualTo(2);
 
@@ -198,7 +198,7 @@ class WebServerTest {
 
     await(() -> refusals.get(Reason.MEMORY) >= 60 - 32);
     assertThat(server.budget().taken()).isLessThanOrEqualTo(8 << 20);
-    assertThat(ask(LAST)).endsWith("<GET >");
+    assertThat(fetch(LAST)).endsWith("<GET >");
     for (Socket socket : sockets) {
       socket.close();
     }
@@ -206,7 +206,7 @@ class WebServerTest {
   }
 
   @Test
-  void unfinished_requests_make_room_and_those_who_signed_in_do_not() throws Exception {
+  void unfinished_requests_are_evicted_but_authenticated_ones_are_not() throws Exception {
     Socket stream = send("GET /stream HTTP/1.1\r\nHost: a\r\n\r\n");
     var received = new StringBuilder();
     while (!received.toString().contains("begun")) {
@@ -216,10 +216,11 @@ class WebServerTest {
       send(GET);
     }
 
-    assertThat(ask(LAST)).endsWith("<GET >");
+    assertThat(fetch(LAST)).endsWith("<GET >");
     assertThat(refusals.get(Reason.CONNECTIONS)).isGreaterThanOrEqualTo(50);
 
-    server.endLate(System.nanoTime() + TimeUnit.SECONDS.toNanos(70)); // as if 70 seconds had passed
+    // as if 70 seconds had passed
+    server.abortTimedOut(System.nanoTime() + TimeUnit.SECONDS.toNanos(70));
     assertThat(refusals.get(Reason.TIME)).isPositive();
     streamEnds.countDown();
     while (!received.toString().endsWith("0\r\n\r\n")) {
@@ -229,16 +230,16 @@ class WebServerTest {
   }
 
   @Test
-  void who_does_not_read_the_answer_is_let_go() throws Exception {
+  void a_client_that_does_not_read_the_response_is_disconnected() throws Exception {
     Socket lazy = send("GET /large HTTP/1.1\r\nHost: a\r\n\r\n");
     assertThat(lazy.getInputStream().read()).isEqualTo('H');
 
     await(
         () -> {
-          server.endLate(System.nanoTime() + TimeUnit.SECONDS.toNanos(40));
+          server.abortTimedOut(System.nanoTime() + TimeUnit.SECONDS.toNanos(40));
           return refusals.get(Reason.TIME) == 1;
         });
 
-    assertThat(ask(LAST)).endsWith("<GET >");
+    assertThat(fetch(LAST)).endsWith("<GET >");
   }
 }

@@ -9,26 +9,26 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public interface HistoryConfiguration {
   default Duration retention() {
-    throw noKey("retention");
+    throw unsupportedSetting("retention");
   }
 
   default int series() {
-    throw noKey("series");
+    throw unsupportedSetting("series");
   }
 
   default long memoryBytes() {
-    throw noKey("memoryBytes");
+    throw unsupportedSetting("memoryBytes");
   }
 
   default Duration queryTimeout() {
-    throw noKey("queryTimeout");
+    throw unsupportedSetting("queryTimeout");
   }
 
   default HistoryLimits limits() {
     return new HistoryLimits(retention(), series(), memoryBytes(), queryTimeout());
   }
 
-  private UnsupportedOperationException noKey(String name) {
+  private UnsupportedOperationException unsupportedSetting(String name) {
     return new UnsupportedOperationException(getClass().getName() + " has no " + name);
   }
 }

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// Dates and times in templates. A template's local time zone is UTC, so that all nodes compute the
 /// same result.
 final class Dates {
-  private static final DateTimeFormatter WRITTEN =
+  private static final DateTimeFormatter ISO_FORMAT =
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ssxxx", Locale.ROOT);
-  private static final Pattern PLACE = Pattern.compile("%.?");
-  private static final Map<String, String> PLACES =
+  private static final Pattern DIRECTIVE = Pattern.compile("%.?");
+  private static final Map<String, String> DIRECTIVE_PATTERNS =
       Map.of(
           "%Y",
           "uuuu", "%y", "uu", "%m", "MM", "%d", "dd", "%H", "HH", "%M", "mm", "%S", "ss", "%z",
@@ -99,7 +99,7 @@ final class Dates {
   }
 
   static String iso(OffsetDateTime time) {
-    return WRITTEN.format(time);
+    return ISO_FORMAT.format(time);
   }
 
   static String text(Duration time) {
@@ -117,11 +117,11 @@ final class Dates {
 
   static String formatted(OffsetDateTime time, String format, Scope scope) {
     scope.spend(Scope.STEP * format.length());
-    return PLACE
+    return DIRECTIVE
         .matcher(format)
         .replaceAll(
             directive -> {
-              String pattern = PLACES.get(directive.group());
+              String pattern = DIRECTIVE_PATTERNS.get(directive.group());
               if (pattern == null) {
                 throw TemplateException.unknown("the format " + directive.group());
               }

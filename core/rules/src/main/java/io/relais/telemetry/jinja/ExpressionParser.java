@@ -97,7 +97,7 @@ final class ExpressionParser {
       Object left = first.of(scope);
       for (Comparison comparison : all) {
         Object right = comparison.right.of(scope);
-        if (!Operators.holds(comparison.sign, left, right, scope)) {
+        if (!Operators.evaluateComparison(comparison.sign, left, right, scope)) {
           return false;
         }
         left = right;
@@ -197,7 +197,7 @@ final class ExpressionParser {
     }
     List<Expression> elements = new ArrayList<>();
     if (tokens.skip("[")) {
-      each("]", () -> elements.add(conditional()));
+      parseList("]", () -> elements.add(conditional()));
       return scope -> values(elements, scope);
     }
     if (tokens.skip("(")) {
@@ -206,7 +206,7 @@ final class ExpressionParser {
         tokens.expect(")");
         return elements.getFirst();
       }
-      each(")", () -> elements.add(conditional()));
+      parseList(")", () -> elements.add(conditional()));
       return scope -> values(elements, scope);
     }
     if (!tokens.isName()) {
@@ -239,7 +239,7 @@ final class ExpressionParser {
 
   private Expression dictionary() {
     List<Map.Entry<Expression, Expression>> entries = new ArrayList<>();
-    each(
+    parseList(
         "}",
         () -> {
           Expression key = conditional();
@@ -258,7 +258,7 @@ final class ExpressionParser {
   private Parameters parameters() {
     var all = new Parameters(new ArrayList<>(), new LinkedHashMap<>());
     if (tokens.skip("(")) {
-      each(
+      parseList(
           ")",
           () -> {
             if (tokens.word(1).equals("=")) {
@@ -273,7 +273,7 @@ final class ExpressionParser {
     return all;
   }
 
-  private void each(String end, Runnable element) {
+  private void parseList(String end, Runnable element) {
     while (!tokens.skip(end)) {
       element.run();
       if (!tokens.skip(",") && !tokens.word(0).equals(end)) {

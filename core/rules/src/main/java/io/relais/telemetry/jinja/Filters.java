@@ -159,7 +159,7 @@ final class Filters {
       case "gt" -> test(">");
       case "ge" -> test(">=");
       case "==", "!=", "<", "<=", ">", ">=", "in" ->
-          (value, args) -> Operators.holds(name, value, args.get(0), args.scope());
+          (value, args) -> Operators.evaluateComparison(name, value, args.get(0), args.scope());
       default -> throw TemplateException.unknown("the test " + name);
     };
   }
@@ -222,7 +222,9 @@ final class Filters {
             all.stream()
                 .reduce(
                     (best, element) ->
-                        Operators.holds(operator, element, best, args.scope()) ? element : best)
+                        Operators.evaluateComparison(operator, element, best, args.scope())
+                            ? element
+                            : best)
                 .orElse(new Python.Undefined("element")));
   }
 

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 final class Operators {
   private Operators() {}
 
-  static boolean holds(String operator, Object left, Object right, Scope scope) {
+  static boolean evaluateComparison(String operator, Object left, Object right, Scope scope) {
     return switch (operator) {
       case "==" -> areEqual(left, right, scope, 0);
       case "!=" -> !areEqual(left, right, scope, 0);

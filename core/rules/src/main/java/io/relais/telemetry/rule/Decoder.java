@@ -40,7 +40,7 @@ public final class Decoder {
   /// an array of objects.
   ///
   /// @return null if the payload is text, or its format is unknown
-  public @Nullable Decoded reveal(Arrival arrival) throws Unreadable {
+  public @Nullable Decoded decodeForDisplay(Arrival arrival) throws Unreadable {
     Format named = formatOf(arrival);
     boolean isText = isText(arrival.message().payload());
     if (named == Format.AUTO) {

@@ -30,7 +30,7 @@ public final class JsonPayload {
   private static final int DOUBLE_CHARS_MAX = 18;
 
   private static final Pattern NESTED = Pattern.compile("\\s*+\\[?\\s*+\\{\\s*+\"");
-  private static final Pattern NO_NUMBER =
+  private static final Pattern NOT_A_NUMBER =
       Pattern.compile("(?i)[-+]?(nan|infinity|inf|ovf|none|undefined)(?=\\s*+[,}\\]])");
 
   /// The factory caches field names. That cache must stay small, and an overflow of it must not
@@ -155,11 +155,11 @@ public final class JsonPayload {
     return parser.getDoubleValue();
   }
 
-  /// Replaces matches of [#NO_NUMBER] outside of quotes with `NaN`. The replacement is padded, so
-  /// that the column numbers in error messages stay correct.
+  /// Replaces matches of [#NOT_A_NUMBER] outside of quotes with `NaN`. The replacement is padded,
+  /// so that the column numbers in error messages stay correct.
   private static String withNaN(String text) {
     var repaired = new StringBuilder(text.length());
-    Matcher word = NO_NUMBER.matcher(text);
+    Matcher word = NOT_A_NUMBER.matcher(text);
     boolean isQuoted = false;
     while (repaired.length() < text.length()) {
       int at = repaired.length();

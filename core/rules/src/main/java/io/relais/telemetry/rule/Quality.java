@@ -53,21 +53,22 @@ public final class Quality {
   public static boolean isBad(@Nullable Object reading) {
     if (reading instanceof Map<?, ?> members) {
       for (String key : KEYS) {
-        if (saysBad(members.get(key))) {
+        if (indicatesBad(members.get(key))) {
           return true;
         }
       }
-      return members.get("Status") instanceof Map<?, ?> status && saysBad(status);
+      return members.get("Status") instanceof Map<?, ?> status && indicatesBad(status);
     }
     return false;
   }
 
-  private static boolean saysBad(@Nullable Object indicator) {
+  private static boolean indicatesBad(@Nullable Object indicator) {
     return switch (indicator) {
       case Boolean isGood -> !isGood;
       case String word -> word.equals("false") || word.regionMatches(true, 0, "bad", 0, 3);
       case Number code -> code.longValue() >= BAD_STATUS;
-      case Map<?, ?> status -> saysBad(status.get("Code")) || saysBad(status.get("Symbol"));
+      case Map<?, ?> status ->
+          indicatesBad(status.get("Code")) || indicatesBad(status.get("Symbol"));
       case null, default -> false;
     };
   }

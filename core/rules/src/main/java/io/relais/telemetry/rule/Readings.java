@@ -35,7 +35,7 @@ final class Readings {
     }
     if (formatReadings != null) {
       return formatReadings.stream()
-          .map(reading -> completed(reading, alone(reading.values()), payload.tree()))
+          .map(reading -> completed(reading, toElement(reading.values()), payload.tree()))
           .toList();
     }
     List<Reading> readings = new ArrayList<>(1);
@@ -98,7 +98,7 @@ final class Readings {
   private List<Element> elements(@Nullable Object tree) throws Unreadable {
     Object inside = Trees.at(tree, layout.readings());
     if (Trees.isContainer(inside)) {
-      return inside instanceof List<?> list ? each(list) : List.of(alone(inside));
+      return inside instanceof List<?> list ? toElements(list) : List.of(toElement(inside));
     }
     if (inside == null && path != null && leadsToReadings(path, tree)) {
       return path.elements(tree);
@@ -109,8 +109,8 @@ final class Readings {
             && tree instanceof List<?> list
             && !list.isEmpty()
             && Trees.isContainer(list.getFirst())
-        ? each(list)
-        : List.of(alone(tree));
+        ? toElements(list)
+        : List.of(toElement(tree));
   }
 
   private static boolean leadsToReadings(ReadingPath path, @Nullable Object tree) {
@@ -119,11 +119,11 @@ final class Readings {
         || (outermost instanceof Map && path.steps().getFirst().takesObject());
   }
 
-  private static List<Element> each(List<?> list) {
-    return list.stream().map(Readings::alone).toList();
+  private static List<Element> toElements(List<?> list) {
+    return list.stream().map(Readings::toElement).toList();
   }
 
-  private static Element alone(@Nullable Object values) {
+  private static Element toElement(@Nullable Object values) {
     return new Element(values, List.of());
   }
 

@@ -28,7 +28,7 @@ public record TemplateInput(Map<String, ?> variables, long millis) {
   /// @return the output, or an empty string if the message lacks a value that the template uses
   public String render(Template template) throws Unreadable {
     try {
-      return renderAll(template);
+      return renderStrictly(template);
     } catch (TemplateException e) {
       if (e.lacksValue()) {
         return "";
@@ -40,7 +40,7 @@ public record TemplateInput(Map<String, ?> variables, long millis) {
   /// Like [#render], but a missing value is an error too.
   ///
   /// @throws TemplateException if rendering fails, or a value is missing
-  public String renderAll(Template template) {
+  public String renderStrictly(Template template) {
     return template.render(variables, millis, TemplateInput::json);
   }
 

@@ -24,16 +24,16 @@ class TemplateTest {
 
   @ParameterizedTest
   @MethodSource("lines")
-  void a_template_gives_its_result_or_says_why_not(String line) throws Unreadable {
+  void a_template_gives_the_expected_result_or_error(String line) throws Unreadable {
     String[] parts = line.split(" => ", 3);
     var input = TemplateInput.of(parts[1].getBytes(UTF_8), 1_772_366_400_000L);
 
     if (parts[2].startsWith("!")) {
-      assertThatThrownBy(() -> input.renderAll(new Template(parts[0])))
+      assertThatThrownBy(() -> input.renderStrictly(new Template(parts[0])))
           .isInstanceOf(TemplateException.class)
           .hasMessageContaining(parts[2].substring(1));
     } else {
-      assertThat(input.renderAll(new Template(parts[0]))).isEqualTo(parts[2]);
+      assertThat(input.renderStrictly(new Template(parts[0]))).isEqualTo(parts[2]);
     }
   }
 

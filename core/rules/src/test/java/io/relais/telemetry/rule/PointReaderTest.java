@@ -52,7 +52,7 @@ class PointReaderTest {
   }
 
   @Test
-  void names_are_wildcards_in_the_mqtt_filter() {
+  void named_levels_become_wildcards_in_the_mqtt_filter() {
     assertThat(Rule.of("r", "/a/{b}/+/{field}/#").topicFilter()).isEqualTo("/a/+/+/+/#");
   }
 
@@ -93,7 +93,7 @@ class PointReaderTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", " \n", "{}", "[]", "null", "{\"a\":null}"})
-  void a_payload_without_values_is_no_failure(String payload) throws Unreadable {
+  void a_payload_without_values_is_not_a_failure(String payload) throws Unreadable {
     assertThat(read(PLANT, payload)).isEmpty();
   }
 
@@ -128,7 +128,7 @@ class PointReaderTest {
     assertThat(fields(read(scaling(false), payload).getFirst())).isEqualTo("temp=21.0");
     assertThat(fields(read(scaling(true), payload).getFirst())).isEqualTo("temp=21.0 u=3.0");
     assertThat(read(scaling(false), "[" + "1,".repeat(300) + "1]")).isEmpty();
-    fails(scaling(false), "{\"t\":1e308}", "invalid-number", "temp");
+    assertFails(scaling(false), "{\"t\":1e308}", "invalid-number", "temp");
   }
 
   @ParameterizedTest
@@ -162,17 +162,17 @@ class PointReaderTest {
 
   @Test
   void failures_say_what_is_wrong() {
-    fails(PLANT, "{\"a\":1,\n}", "invalid-json", "line 2, column 1");
-    fails(PLANT, "{}{}", "invalid-json", "more than one");
-    fails(PLANT, "a\1", "binary", "byte 2");
-    fails(PLANT, "nan", "invalid-number", "value");
-    fails(PLANT, "m a=1\nm a=\"x", "invalid-line-protocol", "line 2, column 7");
-    fails(PLANT, "m a=1 12345", "wrong-clock", "before the year 2000");
-    fails(PLANT, "m a=1 1767312001", "wrong-clock", "more than a day");
-    fails(PLANT, "m a=1 1e999999999999", "wrong-clock", "more than a day");
-    fails(timed(TimeUnit.MILLISECONDS), "m a=1 1767225600", "wrong-clock", "before");
-    fails(timed(null), "{\"a\":1}", "invalid-time", "missing");
-    fails(timed(null), "{\"a\":1,\"ts\":\"2025-02-30T00:00\"}", "invalid-time", "2025-02-30");
+    assertFails(PLANT, "{\"a\":1,\n}", "invalid-json", "line 2, column 1");
+    assertFails(PLANT, "{}{}", "invalid-json", "more than one");
+    assertFails(PLANT, "a\1", "binary", "byte 2");
+    assertFails(PLANT, "nan", "invalid-number", "value");
+    assertFails(PLANT, "m a=1\nm a=\"x", "invalid-line-protocol", "line 2, column 7");
+    assertFails(PLANT, "m a=1 12345", "wrong-clock", "before the year 2000");
+    assertFails(PLANT, "m a=1 1767312001", "wrong-clock", "more than a day");
+    assertFails(PLANT, "m a=1 1e999999999999", "wrong-clock", "more than a day");
+    assertFails(timed(TimeUnit.MILLISECONDS), "m a=1 1767225600", "wrong-clock", "before");
+    assertFails(timed(null), "{\"a\":1}", "invalid-time", "missing");
+    assertFails(timed(null), "{\"a\":1,\"ts\":\"2025-02-30T00:00\"}", "invalid-time", "2025-02-30");
     assertThatThrownBy(() -> new PointReader(PLANT).read("a", new byte[] {'a', -1}, ARRIVAL))
         .hasMessageContaining("byte 2 is not valid UTF-8");
   }
@@ -183,14 +183,14 @@ class PointReaderTest {
     assertThat(read(PLANT, "x".repeat(1_023) + "😀").getFirst().fields().getFirst().text())
         .hasSize(1_023);
     assertThat(read(PLANT, "m " + "x".repeat(201) + "=1")).isEmpty();
-    fails(PLANT, numbered("m,t=N a=1\n", 5_001), "too-large", "5,000 points");
-    fails(PLANT, numbered("m aN=1\n", 201), "too-large", "200 fields");
-    fails(PLANT, "[" + "1,".repeat(200) + "1]", "too-large", "200 fields");
-    fails(PLANT, "plant" + numbered(",tN=x", 16) + " a=1", "too-large", "16 tags");
-    fails(PLANT, "m".repeat(1_024) + " a=1", "too-large", "1,024 characters");
-    fails(PLANT, "[" + "{},".repeat(100_000) + "1]", "too-large", "100,000 values");
-    fails(PLANT, numbered("m".repeat(900) + "N a=1\n", 3_000), "too-large", "2,000,000");
-    fails(PLANT, "[".repeat(100_000), "too-large", "nested");
+    assertFails(PLANT, numbered("m,t=N a=1\n", 5_001), "too-large", "5,000 points");
+    assertFails(PLANT, numbered("m aN=1\n", 201), "too-large", "200 fields");
+    assertFails(PLANT, "[" + "1,".repeat(200) + "1]", "too-large", "200 fields");
+    assertFails(PLANT, "plant" + numbered(",tN=x", 16) + " a=1", "too-large", "16 tags");
+    assertFails(PLANT, "m".repeat(1_024) + " a=1", "too-large", "1,024 characters");
+    assertFails(PLANT, "[" + "{},".repeat(100_000) + "1]", "too-large", "100,000 values");
+    assertFails(PLANT, numbered("m".repeat(900) + "N a=1\n", 3_000), "too-large", "2,000,000");
+    assertFails(PLANT, "[".repeat(100_000), "too-large", "nested");
   }
 
   @Test
@@ -220,7 +220,7 @@ class PointReaderTest {
       }
       try {
         for (Point point : read(rules.get(i % rules.size()), payload.toString())) {
-          isValid(point);
+          assertValid(point);
           outcomes.add("point");
         }
       } catch (Unreadable e) {
@@ -233,7 +233,7 @@ class PointReaderTest {
     assertThat(outcomes).contains("point", "invalid-json", "invalid-line-protocol", "wrong-clock");
   }
 
-  private static void isValid(Point point) {
+  private static void assertValid(Point point) {
     List<String> names = new ArrayList<>();
     for (Point.Field field : point.fields()) {
       names.add(field.name());
@@ -273,7 +273,7 @@ class PointReaderTest {
     return new PointReader(rule).read("plant/lyon", payload.getBytes(UTF_8), ARRIVAL);
   }
 
-  private static void fails(Rule rule, String payload, String reason, String detail) {
+  private static void assertFails(Rule rule, String payload, String reason, String detail) {
     assertThatThrownBy(() -> read(rule, payload))
         .hasMessageContaining(detail)
         .isInstanceOfSatisfying(Unreadable.class, e -> assertThat(e.reason()).isEqualTo(reason));
@@ -315,7 +315,7 @@ class PointReaderTest {
   }
 
   @Test
-  void fields_without_a_measurement_are_no_line() {
+  void fields_without_a_measurement_are_not_valid_line_protocol() {
     assertThatThrownBy(() -> read(PLANT, "temp=21 hum=40"))
         .hasMessageContaining("a measurement before the fields");
   }

@@ -25,8 +25,8 @@ class ReadingPathTest {
       d       | id | {"load":5,"d":[{"id":"a","t":1}]}                  | {id=a} t=1 load=5
       {id}    | id | {"{id}":[{"t":1}]}                                 | {} t=1
       """)
-  void readings_lead_through_arrays(String path, String tag, String payload, String expected)
-      throws Unreadable {
+  void the_readings_setting_traverses_arrays(
+      String path, String tag, String payload, String expected) throws Unreadable {
     assertThat(read(path, null, tag, payload)).isEqualTo(expected);
   }
 
@@ -46,14 +46,14 @@ class ReadingPathTest {
       {time}     | time      | {"sn":7,"1772366400":1}                    | {time=1772366400} value=1; {} sn=7
       *.d.*      | parent.id | [{"id":"a","d":[{"id":7}]}]                | {parent.id=a} id=7
       """)
-  void a_reading_path_also_leads_through_objects(
+  void a_reading_path_also_traverses_objects(
       String path, String tag, String payload, String expected) throws Unreadable {
     assertThat(read(null, path, tag, payload)).isEqualTo(expected);
   }
 
   @ParameterizedTest
   @CsvSource({"data, like data.*", "a..*, has the part ''", "{a b}, has the part '{a b}'"})
-  void a_wrong_path_is_refused(String path, String message) {
+  void an_invalid_path_is_refused(String path, String message) {
     assertThatThrownBy(() -> ReadingPath.parse(path)).hasMessageContaining(message);
   }
 

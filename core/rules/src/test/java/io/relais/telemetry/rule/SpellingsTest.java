@@ -56,12 +56,13 @@ class SpellingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"2026-10-25T00:30:00Z", "2026-10-25T01:30:00Z"})
-  void the_arrival_decides_in_the_hour_that_comes_twice(String arrival) throws Unreadable {
+  void the_arrival_time_resolves_the_repeated_hour_at_the_end_of_daylight_saving_time(
+      String arrival) throws Unreadable {
     assertThat(PARIS.nanos("2026-10-25 02:30", nanos(arrival))).isEqualTo(nanos(arrival));
   }
 
   @Test
-  void a_date_with_two_meanings_needs_a_format() throws Unreadable {
+  void an_ambiguous_date_needs_a_format() throws Unreadable {
     assertThatThrownBy(() -> PARIS.nanos("01/03/2026", Long.MAX_VALUE))
         .hasMessageContaining("time format");
     assertThat(new PayloadTime(null, null, "dd/MM/yyyy").nanos("01/03/2026", Long.MAX_VALUE))

@@ -16,21 +16,21 @@ public sealed interface Answer {
   /// No item is known to have arrived.
   sealed interface Failure extends Answer {
     /// The reason for the failure, for operators.
-    String why();
+    String reason();
   }
 
   /// The server permanently refused every item. The cause can also be a misconfigured permission.
-  record Refused(String why) implements Failure {}
+  record Refused(String reason) implements Failure {}
 
   /// A temporary failure.
   ///
   /// @param retryAfter the minimum delay that the server has requested, or zero if it has not
   ///   requested one
-  record NotNow(String why, Duration retryAfter) implements Failure {}
+  record NotNow(String reason, Duration retryAfter) implements Failure {}
 
   /// The sender's credentials are wrong, so no item is at fault.
-  record Unauthorized(String why) implements Failure {}
+  record Unauthorized(String reason) implements Failure {}
 
   /// The server did not respond. The items may have arrived, so a retry can cause duplicates.
-  record NoAnswer(String why) implements Failure {}
+  record NoAnswer(String reason) implements Failure {}
 }

@@ -275,7 +275,7 @@ public final class DeliveryMachine {
   ///
   /// @return the pause before the next attempt, in nanoseconds
   private long countFailure(Answer.Failure answer) {
-    problem = answer.why();
+    problem = answer.reason();
     return backoffs.apply(answer).pause(++failures, random).toNanos();
   }
 

@@ -109,7 +109,7 @@ public class ApiException extends RuntimeException {
     return of(503, "Unavailable", detail);
   }
 
-  public static ApiException silent(String node, IOException cause) {
+  public static ApiException nodeNotResponding(String node, IOException cause) {
     return unavailable(
         "Node '%s' is not responding (%s); see 'relais ctl cluster status'"
             .formatted(
@@ -127,7 +127,7 @@ public class ApiException extends RuntimeException {
   }
 
   /// Returns a copy of this error with a prefix in front of its detail.
-  public ApiException after(String text) {
+  public ApiException withDetailPrefix(String text) {
     return new ApiException(status, type, title, text + getMessage(), errors, headers);
   }
 

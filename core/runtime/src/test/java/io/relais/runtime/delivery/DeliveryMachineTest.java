@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 class DeliveryMachineTest {
   private static final Answer REFUSED = new Answer.Refused("bad");
-  private static final Answer SILENCE = new Answer.NoAnswer("silent");
+  private static final Answer NO_RESPONSE = new Answer.NoAnswer("silent");
 
   /// Picks the shortest pause, which is half of the limit.
   private static final RandomGenerator SHORTEST = () -> 0;
@@ -52,7 +52,7 @@ class DeliveryMachineTest {
   }
 
   @Test
-  void pauses_double_until_something_is_taken() {
+  void pauses_double_until_the_server_accepts_an_item() {
     machine.onQueued(0, 5);
     for (int millis : List.of(1_000, 2_000, 4_000, 8_000, 8_000)) {
       assertThat(expect(0, 5, NORMAL, new Answer.Unauthorized("401"))).isEqualTo(Verdict.KEEP);
@@ -61,12 +61,12 @@ class DeliveryMachineTest {
     }
     assertThat(machine.onAnswer(send(2), Answer.TAKEN_IN_PART)).isEqualTo(Verdict.SETTLE);
     assertThat(machine.outage()).isNull();
-    expect(2, 5, NORMAL, SILENCE);
+    expect(2, 5, NORMAL, NO_RESPONSE);
     expectPause(1_000);
   }
 
   @Test
-  void refused_items_are_dropped_after_a_later_one_was_taken_and_a_last_try() {
+  void refused_items_are_dropped_after_a_later_item_is_accepted_and_their_last_try_fails() {
     machine.onQueued(10, 30);
     expect(10, 30, NORMAL, REFUSED);
     expectPause(1_000);
@@ -88,7 +88,7 @@ class DeliveryMachineTest {
   }
 
   @Test
-  void the_order_holds_if_the_cause_of_refusals_is_gone() {
+  void the_order_is_preserved_if_the_server_stops_refusing() {
     machine.onQueued(0, 30);
     machine.onAnswer(send(20), REFUSED);
     expectPause(100);
@@ -97,7 +97,7 @@ class DeliveryMachineTest {
   }
 
   @Test
-  void refusals_are_an_outage_after_three_seconds() {
+  void refusals_count_as_an_outage_after_three_seconds() {
     machine.onQueued(0, 1);
     expect(0, 1, NORMAL, REFUSED);
     clock.advance(ofMillis(2_999));
@@ -113,9 +113,9 @@ class DeliveryMachineTest {
     machine.onAnswer(send(1), REFUSED);
     expectPause(100);
     expect(5, 6, REPEAT, REFUSED);
-    expect(6, 50, PROBE, SILENCE);
+    expect(6, 50, PROBE, NO_RESPONSE);
     expectPause(4_000);
-    expect(5, 6, REPEAT, SILENCE);
+    expect(5, 6, REPEAT, NO_RESPONSE);
     expectPause(8_000);
     expect(5, 6, REPEAT, REFUSED);
     expect(6, 7, PROBE, REFUSED);
@@ -127,19 +127,19 @@ class DeliveryMachineTest {
   @Test
   void a_skip_drops_the_first_item_that_fails_alone() {
     machine.onQueued(0, 3);
-    expect(0, 3, NORMAL, SILENCE);
+    expect(0, 3, NORMAL, NO_RESPONSE);
     expect(0, 1, ISOLATE, Answer.TAKEN);
-    assertThat(expect(1, 3, ISOLATE, SILENCE)).isEqualTo(Verdict.KEEP);
-    assertThat(expect(1, 2, ISOLATE, SILENCE)).isEqualTo(Verdict.SKIP);
+    assertThat(expect(1, 3, ISOLATE, NO_RESPONSE)).isEqualTo(Verdict.KEEP);
+    assertThat(expect(1, 2, ISOLATE, NO_RESPONSE)).isEqualTo(Verdict.SKIP);
     expect(2, 3, NORMAL, Answer.TAKEN);
   }
 
   @Test
-  void a_skip_spares_what_came_after_the_failure() {
+  void a_skip_keeps_the_items_that_were_queued_after_the_failure() {
     machine.onQueued(0, 2);
-    expect(0, 2, NORMAL, SILENCE);
+    expect(0, 2, NORMAL, NO_RESPONSE);
     machine.onQueued(2, 4);
-    expect(0, 1, ISOLATE, SILENCE);
+    expect(0, 1, ISOLATE, NO_RESPONSE);
     assertThat(machine.problem()).isEqualTo("silent");
     expect(1, 2, ISOLATE, REFUSED);
     assertThat(machine.problem()).isNull();
@@ -152,7 +152,7 @@ class DeliveryMachineTest {
     List<Send> window = List.of(send(1), send(1), send(1));
     machine.onAnswer(window.get(0), new Answer.NotNow("full", ofMinutes(1)));
     assertThat(machine.nextToSkip()).isEqualTo(Action.IDLE);
-    machine.onAnswer(window.get(2), SILENCE);
+    machine.onAnswer(window.get(2), NO_RESPONSE);
     machine.onAnswer(window.get(1), Answer.TAKEN);
     expectPause(60_000);
     for (Send retry : List.of(send(1), send(1))) {
@@ -165,7 +165,7 @@ class DeliveryMachineTest {
   @Test
   void a_problem_ends_when_the_sender_has_removed_all_items() {
     machine.onQueued(0, 3);
-    expect(0, 3, NORMAL, SILENCE);
+    expect(0, 3, NORMAL, NO_RESPONSE);
     machine.onRemoved(1);
     expectPause(1_000);
     Send removed = send(1);
@@ -176,7 +176,7 @@ class DeliveryMachineTest {
   }
 
   @Test
-  void what_an_earlier_connection_has_overtaken_gets_only_its_last_try() {
+  void items_that_were_overtaken_on_an_earlier_connection_get_only_a_last_try() {
     machine.onQueued(1, 9);
     Send send = ((Send) machine.next()).limit(2).asLastTry();
     machine.onSent(send);
@@ -185,12 +185,12 @@ class DeliveryMachineTest {
   }
 
   @Test
-  void a_postponed_item_between_refused_ones_gets_its_try() {
+  void a_postponed_item_between_refused_items_is_retried() {
     machine.onQueued(0, 3);
     List<Send> window = List.of(send(1), send(1), send(1));
     machine.onAnswer(window.get(0), REFUSED);
     machine.onAnswer(window.get(2), REFUSED);
-    machine.onAnswer(window.get(1), SILENCE);
+    machine.onAnswer(window.get(1), NO_RESPONSE);
     expectPause(4_000);
     expect(0, 1, REPEAT, REFUSED);
     expect(1, 2, PROBE, Answer.TAKEN);

@@ -91,7 +91,7 @@ class DeliveryModelTest {
           case 2 -> server = conditions.get(random.nextInt(conditions.size()));
           case 3 -> clock.advance(ofMillis(1L << random.nextInt(16)));
           case 4 -> intervene();
-          case 5, 6, 7 -> answer();
+          case 5, 6, 7 -> respond();
           default -> send();
         }
         check(machine.first() == (waiting.isEmpty() ? end : waiting.first()), "an item is lost");
@@ -133,7 +133,7 @@ class DeliveryModelTest {
       for (int left = 4 * waiting.size() + 10; left > 0; left--) {
         clock.advance(ofMinutes(1));
         send();
-        answer();
+        respond();
       }
     }
 
@@ -162,12 +162,12 @@ class DeliveryModelTest {
       inFlight.add(new Attempt(send, items, highestTaken));
     }
 
-    void answer() {
+    void respond() {
       if (inFlight.isEmpty()) {
         return;
       }
       Attempt attempt = inFlight.remove(random.nextInt(inFlight.size()));
-      Answer answer = answerTo(attempt.items);
+      Answer answer = responseTo(attempt.items);
       Verdict verdict = machine.onAnswer(attempt.send, answer);
       if (!(answer instanceof Answer.Failure)) {
         check(verdict == Verdict.SETTLE, "a taken item is not counted");
@@ -212,7 +212,7 @@ class DeliveryModelTest {
       }
     }
 
-    Answer answerTo(List<Long> items) {
+    Answer responseTo(List<Long> items) {
       return switch (server) {
         case BUSY -> new Answer.NotNow("busy", ofSeconds(random.nextInt(10)));
         case LOCKED -> new Answer.Unauthorized("wrong password");

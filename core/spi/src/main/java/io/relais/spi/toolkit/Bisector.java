@@ -54,7 +54,7 @@ public final class Bisector<T> {
     Outcome send(List<T> items) throws IOException, InterruptedException;
   }
 
-  /// The destination's response to one request: [Stored] or [Refused].
+  /// The destination's response to one request: [Stored] or [ConnectRefusedException].
   public sealed interface Outcome {}
 
   /// The destination has accepted the request. The bisector does not send these items again.

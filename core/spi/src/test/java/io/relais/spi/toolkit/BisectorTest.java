@@ -30,7 +30,7 @@ class BisectorTest {
   private Bisector<Integer> bisector = withPartsOf(10_000);
 
   @Test
-  void parts_keep_their_size_and_a_larger_item_goes_alone() throws Exception {
+  void parts_stay_within_the_size_limit_and_a_larger_item_is_sent_alone() throws Exception {
     bisector = new Bisector<>(3, item -> item, _ -> "");
 
     assertThat(write(5, _ -> Stored.ALL)).isEqualTo(Stored.ALL);
@@ -73,13 +73,13 @@ class BisectorTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 5})
-  void the_search_goes_on_where_a_rate_limit_has_interrupted_it(int requestsEachTime) {
+  void the_search_resumes_where_a_rate_limit_interrupted_it(int requestsEachTime) {
     for (long bits = 0; bits < 256; bits++) {
       List.of(requests, stored, refused).forEach(List::clear);
       List<Integer> bad = BitSet.valueOf(new long[] {bits}).stream().boxed().toList();
 
       int attempts = 1;
-      while (!writes(8, requestsEachTime, items -> Collections.disjoint(items, bad))) {
+      while (!tryWrite(8, requestsEachTime, items -> Collections.disjoint(items, bad))) {
         assertThat(++attempts).as("attempts with %s", bad).isLessThan(30);
       }
 
@@ -89,10 +89,10 @@ class BisectorTest {
   }
 
   @Test
-  void what_was_refused_before_a_repair_is_sent_again() {
-    assertThat(writes(8, 7, _ -> false)).isFalse();
+  void items_refused_before_the_server_was_fixed_are_sent_again() {
+    assertThat(tryWrite(8, 7, _ -> false)).isFalse();
 
-    assertThat(writes(8, 100, items -> !items.contains(0))).isTrue();
+    assertThat(tryWrite(8, 100, items -> !items.contains(0))).isTrue();
 
     assertThat(refused).containsExactly(0);
     assertThat(stored).hasSize(7);
@@ -100,11 +100,11 @@ class BisectorTest {
 
   @Test
   void the_next_attempt_may_have_fewer_items_or_more() {
-    assertThat(writes(8, 3, items -> !items.contains(0))).isFalse();
-    assertThat(writes(4, 1, items -> !items.contains(0))).isFalse();
+    assertThat(tryWrite(8, 3, items -> !items.contains(0))).isFalse();
+    assertThat(tryWrite(4, 1, items -> !items.contains(0))).isFalse();
     assertThat(stored).allMatch(item -> item < 4);
 
-    assertThat(writes(12, 100, items -> !items.contains(0))).isTrue();
+    assertThat(tryWrite(12, 100, items -> !items.contains(0))).isTrue();
 
     assertThat(refused).containsExactly(0);
     assertThat(stored).hasSize(11).doesNotHaveDuplicates();
@@ -131,7 +131,7 @@ class BisectorTest {
   }
 
   @Test
-  void a_bad_shape_costs_few_requests_and_takes_no_other_with_it() throws Exception {
+  void a_bad_shape_costs_few_requests_and_does_not_affect_other_shapes() throws Exception {
     write(4_000, items -> items.stream().anyMatch(item -> item % 2 == 0) ? BAD : Stored.ALL);
 
     assertThat(stored).hasSize(2_000);
@@ -156,7 +156,7 @@ class BisectorTest {
   }
 
   @Test
-  void rejections_add_up_but_to_no_more_than_was_sent() throws Exception {
+  void rejection_counts_add_up_but_never_exceed_the_number_of_items_sent() throws Exception {
     bisector = withPartsOf(3);
 
     assertThat(write(4, _ -> new Stored(2, "old"))).isEqualTo(new Stored(3, "old"));
@@ -192,7 +192,7 @@ class BisectorTest {
   /// Writes `count` items to a server that fails after `requestsMax` requests.
   ///
   /// @return false if the server failed before the write was complete
-  private boolean writes(int count, int requestsMax, Predicate<List<Integer>> isGood) {
+  private boolean tryWrite(int count, int requestsMax, Predicate<List<Integer>> isGood) {
     int last = requests.size() + requestsMax;
     Attempt<Integer> server =
         items -> {

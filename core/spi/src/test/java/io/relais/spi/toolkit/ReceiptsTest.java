@@ -33,7 +33,7 @@ class ReceiptsTest {
 
   @ParameterizedTest
   @CsvSource({"!, abc", "+!, bc", "-+!, ac", "+-+!, b"})
-  void after_a_failure_all_but_the_stored_items_come_again(String script, String again)
+  void after_a_failure_all_but_the_stored_items_are_resent(String script, String again)
       throws Exception {
     fail(1, "abc", script);
 
@@ -42,7 +42,7 @@ class ReceiptsTest {
   }
 
   @Test
-  void a_server_that_takes_a_little_each_time_gets_through_a_growing_batch() throws Exception {
+  void a_growing_batch_completes_even_if_each_attempt_stores_only_one_item() throws Exception {
     fail(1, "ab", "+!");
     fail(1, "abc", "+!");
 
@@ -50,7 +50,7 @@ class ReceiptsTest {
   }
 
   @Test
-  void receipts_last_until_shorter_batches_have_reached_the_end() throws Exception {
+  void receipts_are_kept_until_shorter_batches_have_covered_the_failed_batch() throws Exception {
     fail(1, "abcd", "+++!");
 
     assertThat(write(1, "ab", "")).isEmpty();
@@ -90,7 +90,7 @@ class ReceiptsTest {
   }
 
   @Test
-  void a_reason_becomes_a_short_line() throws Exception {
+  void a_refusal_reason_is_truncated_to_one_short_line() throws Exception {
     receipts.write(
         1,
         1,

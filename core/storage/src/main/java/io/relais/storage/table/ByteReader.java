@@ -26,7 +26,7 @@ public final class ByteReader {
     return array.length - at;
   }
 
-  private void need(int count) {
+  private void requireRemaining(int count) {
     if (count < 0 || array.length - at < count) {
       throw new StoreException(
           "A record of %d bytes is truncated: expected %d more bytes at offset %d"
@@ -35,7 +35,7 @@ public final class ByteReader {
   }
 
   public int u1() {
-    need(1);
+    requireRemaining(1);
     return array[at++] & 0xFF;
   }
 
@@ -44,7 +44,7 @@ public final class ByteReader {
   }
 
   public long u8() {
-    need(8);
+    requireRemaining(8);
     long value = 0;
     for (int i = 0; i < 8; i++) {
       value = value << 8 | array[at++] & 0xFF;
@@ -73,14 +73,14 @@ public final class ByteReader {
   }
 
   public byte[] bytes(int count) {
-    need(count);
+    requireRemaining(count);
     byte[] value = Arrays.copyOfRange(array, at, at + count);
     at += count;
     return value;
   }
 
   public void skip(int count) {
-    need(count);
+    requireRemaining(count);
     at += count;
   }
 

@@ -48,7 +48,7 @@ public final class ByteWriter {
     return Arrays.copyOf(array, length);
   }
 
-  private void room(int extraBytes) {
+  private void ensureCapacity(int extraBytes) {
     if (array.length - length < extraBytes) {
       // Add a reserve, so that the few bytes after a large payload do not double the array.
       int reserve = Math.min(extraBytes / 16, RESERVE_BYTES_MAX);
@@ -58,7 +58,7 @@ public final class ByteWriter {
   }
 
   public ByteWriter u1(int value) {
-    room(1);
+    ensureCapacity(1);
     array[length++] = (byte) value;
     return this;
   }
@@ -68,7 +68,7 @@ public final class ByteWriter {
   }
 
   public ByteWriter u8(long value) {
-    room(8);
+    ensureCapacity(8);
     for (int shift = 56; shift >= 0; shift -= 8) {
       array[length++] = (byte) (value >>> shift);
     }
@@ -77,7 +77,7 @@ public final class ByteWriter {
 
   /// Writes a varint: seven bits per byte, lowest bits first, at most ten bytes.
   public ByteWriter variable(long value) {
-    room(10);
+    ensureCapacity(10);
     long rest = value;
     while ((rest & ~0x7FL) != 0) {
       array[length++] = (byte) (rest & 0x7F | 0x80);
@@ -92,7 +92,7 @@ public final class ByteWriter {
   }
 
   public ByteWriter bytes(byte[] value, int from, int count) {
-    room(count);
+    ensureCapacity(count);
     System.arraycopy(value, from, array, length, count);
     length += count;
     return this;

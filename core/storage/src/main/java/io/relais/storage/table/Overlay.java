@@ -47,17 +47,17 @@ public final class Overlay {
   /// Like [Tables#cursor].
   public Cursor cursor(byte[] from, byte[] below) {
     Cursor written = tables.cursor(from, below);
-    return changes.isEmpty() ? written : new Both(written, from, below);
+    return changes.isEmpty() ? written : new MergedCursor(written, from, below);
   }
 
   /// Combines the tables and the batch. A change in the batch hides the old value.
-  private final class Both implements Cursor {
+  private final class MergedCursor implements Cursor {
     private final Cursor written;
     private final byte[] below;
     private Map.@Nullable Entry<byte[], byte[]> change; // the next change in key order
     private boolean atChange;
 
-    Both(Cursor written, byte[] from, byte[] below) {
+    MergedCursor(Cursor written, byte[] from, byte[] below) {
       this.written = written;
       this.below = below;
       this.change = changes.ceilingEntry(from);
@@ -88,7 +88,7 @@ public final class Overlay {
       }
     }
 
-    private Map.@Nullable Entry<byte[], byte[]> here() {
+    private Map.@Nullable Entry<byte[], byte[]> currentChange() {
       return atChange ? change : null;
     }
 
@@ -99,19 +99,19 @@ public final class Overlay {
 
     @Override
     public byte[] key() {
-      Map.Entry<byte[], byte[]> here = here();
+      Map.Entry<byte[], byte[]> here = currentChange();
       return here == null ? written.key() : here.getKey();
     }
 
     @Override
     public byte[] value() {
-      Map.Entry<byte[], byte[]> here = here();
+      Map.Entry<byte[], byte[]> here = currentChange();
       return here == null ? written.value() : here.getValue();
     }
 
     @Override
     public void next() {
-      Map.Entry<byte[], byte[]> here = here();
+      Map.Entry<byte[], byte[]> here = currentChange();
       if (here == null) {
         written.next();
       } else {

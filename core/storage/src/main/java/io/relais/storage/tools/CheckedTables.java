@@ -48,10 +48,10 @@ final class CheckedTables {
   }
 
   /// Thrown when the record that is being read is invalid.
-  private static final class Wrong extends RuntimeException {
+  private static final class InvalidRecordException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    Wrong(String message) {
+    InvalidRecordException(String message) {
       super(message);
     }
   }
@@ -63,7 +63,7 @@ final class CheckedTables {
   void attempt(String where, Runnable work) {
     try {
       work.run();
-    } catch (StoreException | Wrong e) {
+    } catch (StoreException | InvalidRecordException e) {
       found.damage(where, String.valueOf(e.getMessage()));
     }
   }
@@ -138,7 +138,7 @@ final class CheckedTables {
   static <T> T whole(ByteReader from, Reading<T> parts) {
     T read = parts.read(from);
     if (!from.isAtEnd()) {
-      throw new Wrong("%d unexpected trailing bytes".formatted(from.left()));
+      throw new InvalidRecordException("%d unexpected trailing bytes".formatted(from.left()));
     }
     return read;
   }
@@ -146,7 +146,7 @@ final class CheckedTables {
   @SuppressWarnings("AnnotateFormatMethod") // the annotation would add a dependency
   static void require(boolean condition, String format, Object... values) {
     if (!condition) {
-      throw new Wrong(format.formatted(values));
+      throw new InvalidRecordException(format.formatted(values));
     }
   }
 
@@ -188,7 +188,7 @@ final class CheckedTables {
   }
 
   /// Reports damage if the tables contain any record. Called when the metadata record is missing.
-  void findAny() {
+  void expectEmpty() {
     attempt(
         "the store metadata record",
         () -> {
@@ -202,7 +202,8 @@ final class CheckedTables {
     try {
       return SubscriptionFilter.parse(text);
     } catch (MalformedPacket e) {
-      throw new Wrong("'%s' is not a valid filter: %s".formatted(text, e.getMessage()));
+      throw new InvalidRecordException(
+          "'%s' is not a valid filter: %s".formatted(text, e.getMessage()));
     }
   }
 }

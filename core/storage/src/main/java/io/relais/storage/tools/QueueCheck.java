@@ -31,7 +31,7 @@ final class QueueCheck {
   private final ByteWriter key = new ByteWriter(64);
   private final Map<Long, Place> places = new HashMap<>(); // keyed by queue ID
   private final Set<Long> gone = new HashSet<>(); // queues whose entries are garbage
-  private final Set<String> holding = new HashSet<>(); // shared groups with entries
+  private final Set<String> nonEmptyGroups = new HashSet<>(); // shared groups with entries
 
   QueueCheck(CheckedTables tables, StoreCheck.Findings found) {
     this.tables = tables;
@@ -54,7 +54,7 @@ final class QueueCheck {
 
   /// Whether a shared group's queue has entries. Valid only after [#run].
   boolean hasEntries(String group) {
-    return holding.contains(group);
+    return nonEmptyGroups.contains(group);
   }
 
   /// Scans the queue records and the entries in step, like a merge join.
@@ -129,7 +129,7 @@ final class QueueCheck {
     found.queuedMessages += count;
     tables.expect(where, place != null, "it belongs to no session or group");
     if (place != null && !place.isSession() && count > 0) {
-      holding.add(place.name());
+      nonEmptyGroups.add(place.name());
     }
     if (queue == null) {
       tables.expect(where, count == 0, "it has %d entries but no record", count);

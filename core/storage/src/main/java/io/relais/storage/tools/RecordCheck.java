@@ -55,7 +55,7 @@ final class RecordCheck {
     tables.findUnknown();
     byte[] stored = tables.get(Keys.start(key, Keys.META));
     if (stored == null) {
-      tables.findAny();
+      tables.expectEmpty();
       return;
     }
     tables.attempt(
@@ -77,7 +77,7 @@ final class RecordCheck {
     tables.each(Keys.SUBSCRIPTION, "subscription", this::subscription);
     tables.each(Keys.EXCLUSIVE, "exclusive filter", this::exclusive);
     tables.attempt("the queues", queues::run);
-    members.forEach(this::hasPurpose);
+    members.forEach(this::checkGroupIsNeeded);
     tables.each(Keys.RELEASED, "PUBREC", this::released);
     tables.each(Keys.PACKET_ID, "alternate packet ID", this::otherPacketId);
     tables.each(Keys.RECEIVED, "packet ID", this::received);
@@ -92,7 +92,7 @@ final class RecordCheck {
     sums();
   }
 
-  private void numberOf(long number, String label) {
+  private void checkNumber(long number, String label) {
     require(
         number > 0 && number <= meta.lastNumber(),
         "%s has the number %d, but the last number assigned is %d",
@@ -135,8 +135,8 @@ final class RecordCheck {
         meta.position());
     require(session.window >= 1, "its window is 0");
     var willDue = new Due.WillDue(clientId, session.epoch);
-    isDue(session.willAt, willDue, "its will");
-    isDue(session.endAt, new Due.SessionExpired(clientId, session.epoch), "its expiry");
+    requireScheduled(session.willAt, willDue, "its will");
+    requireScheduled(session.endAt, new Due.SessionExpired(clientId, session.epoch), "its expiry");
     require(
         session.owner != null || session.endAt.isSet() || session.expirySeconds == Command.NEVER,
         "no client is connected, but no expiry is scheduled");
@@ -165,11 +165,11 @@ final class RecordCheck {
   }
 
   private void place(long queue, QueueCheck.Place place) {
-    numberOf(queue, "its queue");
+    checkNumber(queue, "its queue");
     queues.add(queue, place);
   }
 
-  private void isDue(StoredSession.At scheduled, Due event, String label) {
+  private void requireScheduled(StoredSession.At scheduled, Due event, String label) {
     if (!scheduled.isSet()) {
       return;
     }
@@ -237,7 +237,7 @@ final class RecordCheck {
 
   /// Checks that a group should still exist. A group without persistent members ends when its queue
   /// is empty, unless the queue is named.
-  private void hasPurpose(String filter, int count) {
+  private void checkGroupIsNeeded(String filter, int count) {
     tables.expect(
         "group '" + filter + "'",
         count > 0
@@ -301,7 +301,7 @@ final class RecordCheck {
   private void message(byte[] at, byte[] value) {
     long id = whole(new ByteReader(at, 1), ByteReader::u8);
     Message message = whole(new ByteReader(value), Records::readMessage);
-    numberOf(id, "it");
+    checkNumber(id, "it");
     found.bytes += message.bytes();
     byte[] counted = tables.get(Keys.number(key, Keys.REFERENCES, id));
     require(counted != null, "its reference count is missing");
@@ -394,7 +394,7 @@ final class RecordCheck {
     var record = new ByteReader(value);
     long due = record.u8();
     found.bytes += whole(record, Records::readMessage).bytes();
-    numberOf(id, "it");
+    checkNumber(id, "it");
     byte[] scheduled = tables.get(Keys.pair(key, Keys.DUE, due, id));
     require(
         scheduled != null
@@ -408,11 +408,12 @@ final class RecordCheck {
     long millis = parts.u8();
     long number = whole(parts, ByteReader::u8);
     Due due = whole(new ByteReader(value), from -> Records.readDue(millis, number, from));
-    numberOf(number, "it");
+    checkNumber(number, "it");
     switch (due) {
-      case Due.WillDue(String clientId, long epoch) -> ofSession(clientId, epoch, millis, number);
+      case Due.WillDue(String clientId, long epoch) ->
+          checkSessionEvent(clientId, epoch, millis, number);
       case Due.SessionExpired(String clientId, long epoch) ->
-          ofSession(clientId, epoch, millis, number);
+          checkSessionEvent(clientId, epoch, millis, number);
       case Due.DelayedDue(long atMillis, long id) ->
           require(tables.get(Keys.number(key, Keys.DELAYED, id)) != null, "its message is missing");
       case Due.RetainedExpired(String topic, long atMillis, long expiryNumber) -> {
@@ -427,7 +428,7 @@ final class RecordCheck {
     }
   }
 
-  private void ofSession(String clientId, long epoch, long millis, long number) {
+  private void checkSessionEvent(String clientId, long epoch, long millis, long number) {
     byte[] stored = tables.get(Keys.text(key, Keys.SESSION, clientId));
     require(stored != null, "client '%s' has no session", clientId);
     if (stored != null) {

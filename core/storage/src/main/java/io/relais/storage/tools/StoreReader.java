@@ -160,7 +160,7 @@ public final class StoreReader {
 
               @Override
               public void missing(byte[] from, long id) {
-                throw notThere(id);
+                throw missingMessage(id);
               }
             });
   }
@@ -168,12 +168,12 @@ public final class StoreReader {
   private Message pooled(long id) {
     byte[] stored = tables.get(Keys.number(key, Keys.POOLED, id).copy());
     if (stored == null) {
-      throw notThere(id);
+      throw missingMessage(id);
     }
     return Records.readMessage(new ByteReader(stored));
   }
 
-  private static StoreException notThere(long id) {
+  private static StoreException missingMessage(long id) {
     return new StoreException("Message " + id + " is referenced but missing");
   }
 

@@ -52,10 +52,10 @@ public final class StoreWriter {
   private StoredItem.@Nullable QueueBounds queue; // receives the next entries
   private @Nullable StreamState stream; // receives the next recorded messages
   private boolean isGroup;
-  private long after; // the sequence of the last entry
+  private long lastSequence; // the sequence of the last entry
   private int queueCount;
   private long queueBytes;
-  private long numbered; // last assigned number; starts at the header's value
+  private long lastNumber; // last assigned number; starts at the header's value
   private long queuedCount;
   private long bytes;
   private int retainedCount;
@@ -138,7 +138,7 @@ public final class StoreWriter {
               .formatted(h.format(), StoreFormat.KNOWN));
     }
     header = h;
-    numbered = h.lastNumber();
+    lastNumber = h.lastNumber();
   }
 
   private StoredItem.Header header() {
@@ -262,7 +262,7 @@ public final class StoreWriter {
     }
     queue = bounds;
     isGroup = ofGroup;
-    after = bounds.head() - 1;
+    lastSequence = bounds.head() - 1;
     queueCount = 0;
     queueBytes = 0;
   }
@@ -285,10 +285,10 @@ public final class StoreWriter {
           "the entry belongs to queue %d; entries must follow the session or group that owns their queue, but the current queue is %s"
               .formatted(e.queue(), bounds == null ? "none" : Long.toString(bounds.queue())));
     }
-    if (e.sequence() <= after || e.sequence() >= bounds.next()) {
+    if (e.sequence() <= lastSequence || e.sequence() >= bounds.next()) {
       throw new InvalidItemException(
           "the sequence of the entry is %d, but must be at least %d and less than the queue's next, %d"
-              .formatted(e.sequence(), after + 1, bounds.next()));
+              .formatted(e.sequence(), lastSequence + 1, bounds.next()));
     }
     if (e.qos() < 1 || e.qos() > 2) {
       throw new InvalidItemException("the qos of an entry must be 1 or 2, not " + e.qos());
@@ -310,7 +310,7 @@ public final class StoreWriter {
       value.clear().sized(e.from().text());
       writes.put(Keys.pair(key, Keys.ORIGIN, e.queue(), e.sequence()), value);
     }
-    after = e.sequence();
+    lastSequence = e.sequence();
     queueCount++;
     queueBytes += messageBytes + QueueEntry.OVERHEAD_BYTES;
     queuedCount++;
@@ -354,7 +354,7 @@ public final class StoreWriter {
     long number = 0;
     if (at != 0) {
       number =
-          r.expiryNumber() == 0 ? ++numbered : number(r.expiryNumber(), "a message that expires");
+          r.expiryNumber() == 0 ? ++lastNumber : number(r.expiryNumber(), "a message that expires");
     }
     Records.writeRetained(value.clear(), message, r.storedAtMillis(), number, r.pooledId());
     putOnce(
@@ -458,7 +458,7 @@ public final class StoreWriter {
         syncedPosition,
         header().logTimeMillis(),
         header().wallMillis(),
-        numbered,
+        lastNumber,
         queuedCount,
         bytes,
         retainedCount,

@@ -34,7 +34,7 @@ public final class StderrLog extends ContextAwareBase implements Configurator {
 
   @Override
   public ExecutionStatus configure(LoggerContext context) {
-    if (hasOwnFile()) {
+    if (hasCustomConfigFile()) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
     LINE.setContext(context);
@@ -74,13 +74,13 @@ public final class StderrLog extends ContextAwareBase implements Configurator {
       context
           .getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)
           .setLevel(Level.valueOf(configuration.level().name()));
-      if (!hasOwnFile()) {
+      if (!hasCustomConfigFile()) {
         setClientLevel(
             context,
             configuration.levels().connectors() == LogLevel.DEBUG ? Level.INFO : Level.OFF);
       }
       for (Component component : Component.values()) {
-        if (hasOwnFile() && component.level(configuration.levels()) == null) {
+        if (hasCustomConfigFile() && component.level(configuration.levels()) == null) {
           continue; // keep the levels from the user's Logback file
         }
         LogLevel level =
@@ -102,7 +102,7 @@ public final class StderrLog extends ContextAwareBase implements Configurator {
     }
   }
 
-  private static boolean hasOwnFile() {
+  private static boolean hasCustomConfigFile() {
     return System.getProperty("logback.configurationFile") != null;
   }
 }

@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class Fields {
   private final ObjectNode object;
   private final String path;
-  private final Set<String> asked = new HashSet<>();
+  private final Set<String> requested = new HashSet<>();
 
   /// @param path the prefix of field names in error messages, ending in a dot, or an empty string
   ///   for the top-level object
@@ -27,12 +27,12 @@ final class Fields {
 
   /// @return null if the field is missing or is JSON `null`
   private @Nullable JsonNode get(String name) {
-    asked.add(name);
+    requested.add(name);
     JsonNode field = object.get(name);
     return field == null || field.isNull() ? null : field;
   }
 
-  private InvalidItemException wrong(String name, String expected) {
+  private InvalidItemException invalid(String name, String expected) {
     JsonNode field = object.get(name);
     return new InvalidItemException(
         field == null
@@ -50,7 +50,7 @@ final class Fields {
       return null;
     }
     if (!field.isString()) {
-      throw wrong(name, "a string");
+      throw invalid(name, "a string");
     }
     return field.stringValue();
   }
@@ -58,7 +58,7 @@ final class Fields {
   String text(String name) throws InvalidItemException {
     String text = textOrNull(name);
     if (text == null) {
-      throw wrong(name, "a string");
+      throw invalid(name, "a string");
     }
     return text;
   }
@@ -67,7 +67,7 @@ final class Fields {
   boolean is(String name) throws InvalidItemException {
     JsonNode field = get(name);
     if (field != null && !field.isBoolean()) {
-      throw wrong(name, "true or false");
+      throw invalid(name, "true or false");
     }
     return field != null && field.booleanValue();
   }
@@ -78,7 +78,7 @@ final class Fields {
         || !field.isIntegralNumber()
         || !field.canConvertToLong()
         || field.longValue() < min) {
-      throw wrong(name, "a whole number of at least " + min);
+      throw invalid(name, "a whole number of at least " + min);
     }
     return field.longValue();
   }
@@ -87,10 +87,10 @@ final class Fields {
     return has(name) ? number(name, 0) : otherwise;
   }
 
-  int small(String name, int min, int max) throws InvalidItemException {
+  int intInRange(String name, int min, int max) throws InvalidItemException {
     JsonNode field = get(name);
     if (field == null || !isWithin(field, min, max)) {
-      throw wrong(name, "a whole number from %d to %d".formatted(min, max));
+      throw invalid(name, "a whole number from %d to %d".formatted(min, max));
     }
     return field.intValue();
   }
@@ -103,16 +103,16 @@ final class Fields {
   }
 
   /// @return 0 if the field is missing
-  int smallOr(String name, int max) throws InvalidItemException {
-    return has(name) ? small(name, 0, max) : 0;
+  int intOrZero(String name, int max) throws InvalidItemException {
+    return has(name) ? intInRange(name, 0, max) : 0;
   }
 
   /// @return an empty list if the field is missing
-  List<Integer> smalls(String name, int max) throws InvalidItemException {
+  List<Integer> positiveInts(String name, int max) throws InvalidItemException {
     List<Integer> numbers = new ArrayList<>();
     for (JsonNode element : elements(name)) {
       if (!isWithin(element, 1, max)) {
-        throw wrong(name, "a list of whole numbers from 1 to " + max);
+        throw invalid(name, "a list of whole numbers from 1 to " + max);
       }
       numbers.add(element.intValue());
     }
@@ -120,11 +120,11 @@ final class Fields {
   }
 
   /// @return an empty list if the field is missing
-  List<String> texts(String name) throws InvalidItemException {
+  List<String> strings(String name) throws InvalidItemException {
     List<String> strings = new ArrayList<>();
     for (JsonNode element : elements(name)) {
       if (!element.isString()) {
-        throw wrong(name, "a list of strings");
+        throw invalid(name, "a list of strings");
       }
       strings.add(element.stringValue());
     }
@@ -137,7 +137,7 @@ final class Fields {
       return List.of();
     }
     if (!field.isArray()) {
-      throw wrong(name, "a list");
+      throw invalid(name, "a list");
     }
     List<JsonNode> elements = new ArrayList<>();
     field.forEach(elements::add);
@@ -150,7 +150,7 @@ final class Fields {
       return null;
     }
     if (!(field instanceof ObjectNode inner)) {
-      throw wrong(name, "an object");
+      throw invalid(name, "an object");
     }
     return new Fields(inner, path + name + ".");
   }
@@ -160,7 +160,7 @@ final class Fields {
     List<Fields> all = new ArrayList<>();
     for (JsonNode element : elements(name)) {
       if (!(element instanceof ObjectNode inner)) {
-        throw wrong(name, "a list of objects");
+        throw invalid(name, "a list of objects");
       }
       all.add(new Fields(inner, "%s%s[%d].".formatted(path, name, all.size())));
     }
@@ -170,10 +170,10 @@ final class Fields {
   /// @throws InvalidItemException if the object has a field that was never requested
   void end() throws InvalidItemException {
     for (String name : object.propertyNames()) {
-      if (!asked.contains(name)) {
+      if (!requested.contains(name)) {
         throw new InvalidItemException(
             "%s%s is not a known field; valid fields here are %s"
-                .formatted(path, name, String.join(", ", asked.stream().sorted().toList())));
+                .formatted(path, name, String.join(", ", requested.stream().sorted().toList())));
       }
     }
   }

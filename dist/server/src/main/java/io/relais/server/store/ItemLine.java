@@ -280,7 +280,7 @@ public final class ItemLine {
                   from.text("name"),
                   from.text("filter"),
                   from.number("first", 0),
-                  from.texts("nodes"));
+                  from.strings("nodes"));
           case "recorded" ->
               new StoredItem.Recorded(
                   from.number("storedAtMillis", 0), from.number("arrivalMillis", 0), message(from));
@@ -307,7 +307,7 @@ public final class ItemLine {
   private static StoredItem header(Fields from) throws InvalidItemException {
     from.textOrNull("version");
     return new StoredItem.Header(
-        from.small("format", 0, Integer.MAX_VALUE),
+        from.intInRange("format", 0, Integer.MAX_VALUE),
         from.numberOr("position", 0),
         from.numberOr("logTimeMillis", 0),
         from.numberOr("wallMillis", 0),
@@ -325,7 +325,7 @@ public final class ItemLine {
           "the passwordHash of '%s' is not a supported password hash; create a hash with 'relais passwd'"
               .formatted(username));
     }
-    List<String> groups = from.texts("groups");
+    List<String> groups = from.strings("groups");
     String groupsProblem = Groups.problem(groups);
     if (groupsProblem != null) {
       throw new InvalidItemException(
@@ -376,11 +376,11 @@ public final class ItemLine {
           new StoredItem.Subscription(
               new StoredSubscription(
                   filter(subscription),
-                  subscription.small("qos", 0, 2),
+                  subscription.intInRange("qos", 0, 2),
                   subscription.is("noLocal"),
                   subscription.is("retainAsPublished"),
-                  subscription.smallOr("retainHandling", 2),
-                  subscription.smallOr("id", 268_435_455)),
+                  subscription.intOrZero("retainHandling", 2),
+                  subscription.intOrZero("id", 268_435_455)),
               subscription.textOrNull("owedAfter")));
       subscription.end();
     }
@@ -392,7 +392,7 @@ public final class ItemLine {
         from.textOrNull("node"),
         from.numberOr("incarnation", 0),
         from.numberOr("expirySeconds", Command.NEVER),
-        from.small("window", 1, 65_535),
+        from.intInRange("window", 1, 65_535),
         from.numberOr("sentBelow", 0),
         from.is("deferred"),
         from.is("ended"),
@@ -400,7 +400,7 @@ public final class ItemLine {
         scheduled(from.objectOrNull("willAt")),
         scheduled(from.objectOrNull("endAt")),
         subscriptions,
-        from.smalls("receivedIds", 65_535),
+        from.positiveInts("receivedIds", 65_535),
         from.numberOr("willDueMillis", 0),
         from.is("separateCopies"));
   }
@@ -421,11 +421,13 @@ public final class ItemLine {
     return new StoredItem.Entry(
         from.number("queue", 1),
         from.number("sequence", 0),
-        from.small("qos", 1, 2),
+        from.intInRange("qos", 1, 2),
         from.is("retain"),
-        from.smalls("subscriptionIds", 268_435_455).stream().mapToInt(Integer::intValue).toArray(),
+        from.positiveInts("subscriptionIds", 268_435_455).stream()
+            .mapToInt(Integer::intValue)
+            .toArray(),
         from.is("released"),
-        from.smallOr("packetId", 65_535),
+        from.intOrZero("packetId", 65_535),
         origin == null ? null : filter(origin),
         isShared ? from.number("message", 1) : 0,
         isShared ? null : message(from));
@@ -463,7 +465,7 @@ public final class ItemLine {
         topic.getBytes(StandardCharsets.UTF_8),
         bytes,
         properties == null ? new byte[0] : properties(properties),
-        from.small("messageQos", 0, 2),
+        from.intInRange("messageQos", 0, 2),
         from.is("messageRetain"),
         from.numberOr("expiresAtMillis", 0),
         from.textOrNull("publisher"));

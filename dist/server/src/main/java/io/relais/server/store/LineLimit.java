@@ -8,8 +8,8 @@ import java.io.Reader;
 ///
 /// Owner: one thread.
 final class LineLimit extends Reader {
-  static final class Exceeded extends IOException {
-    private Exceeded(long charsMax) {
+  static final class LineTooLongException extends IOException {
+    private LineTooLongException(long charsMax) {
       super(
           "it has more than %d characters; each line must be one JSON object. If it really is that large, give Java more memory, like RELAIS_JVM_OPTIONS=-Xmx4g"
               .formatted(charsMax));
@@ -31,7 +31,7 @@ final class LineLimit extends Reader {
     for (int i = offset; i < offset + count; i++) {
       chars = into[i] == '\n' || into[i] == '\r' ? 0 : chars + 1;
       if (chars > charsMax) {
-        throw new Exceeded(charsMax);
+        throw new LineTooLongException(charsMax);
       }
     }
     return count;

@@ -270,25 +270,25 @@ public final class StoreFiles {
           }
         }
       } catch (InvalidItemException e) {
-        throw nothing(name + " line " + number, String.valueOf(e.getMessage()));
-      } catch (LineLimit.Exceeded e) {
-        throw nothing(name + " line " + (number + 1), String.valueOf(e.getMessage()));
+        throw importFailure(name + " line " + number, String.valueOf(e.getMessage()));
+      } catch (LineLimit.LineTooLongException e) {
+        throw importFailure(name + " line " + (number + 1), String.valueOf(e.getMessage()));
       } catch (CharacterCodingException e) {
-        throw nothing(
+        throw importFailure(
             number == 0 ? name : name + " after line " + number,
             "it is not UTF-8 (for a backup, use 'relais store restore')");
       }
       try {
         return contents(to.finish());
       } catch (InvalidItemException e) {
-        throw nothing(name, String.valueOf(e.getMessage()));
+        throw importFailure(name, String.valueOf(e.getMessage()));
       }
     } catch (StoreException e) {
       throw new IOException(e.getMessage() + "; nothing was imported", e);
     }
   }
 
-  private static IOException nothing(String where, String reason) {
+  private static IOException importFailure(String where, String reason) {
     return new IOException("%s: %s; nothing was imported".formatted(where, reason));
   }
 

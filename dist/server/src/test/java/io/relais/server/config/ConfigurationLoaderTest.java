@@ -27,7 +27,7 @@ class ConfigurationLoaderTest {
   @TempDir Path folder;
 
   @Test
-  void without_sources_every_key_has_its_default() {
+  void without_sources_every_setting_has_its_default() {
     Loaded loaded = ConfigurationLoader.load(Sources.none());
 
     Configuration c = loaded.configuration();
@@ -164,7 +164,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void a_node_that_cannot_be_in_its_cluster_is_told_why() throws IOException {
+  void settings_that_keep_a_node_out_of_its_cluster_are_reported() throws IOException {
     Path file =
         file(
             """
@@ -185,7 +185,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void a_file_may_set_every_key() throws IOException {
+  void a_file_can_set_every_setting() throws IOException {
     for (String name : List.of("server.crt", "server.key", "ca.crt", "crl.pem", "users")) {
       Files.createFile(folder.resolve(name));
     }
@@ -400,7 +400,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void all_problems_are_reported_at_once_with_their_places_and_the_nearest_key()
+  void all_problems_are_reported_at_once_with_their_locations_and_the_closest_setting()
       throws IOException {
     Path file =
         file(
@@ -553,7 +553,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void variables_of_kubernetes_and_of_the_launcher_are_no_keys() {
+  void kubernetes_and_launcher_variables_are_not_treated_as_settings() {
     Map<String, String> environment =
         Map.of(
             "RELAIS_SERVICE_HOST", "10.0.0.1",
@@ -571,7 +571,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void the_first_password_comes_from_the_environment_and_is_shown_to_nobody() {
+  void the_initial_password_comes_from_the_environment_and_is_never_shown() {
     Map<String, String> environment = Map.of("RELAIS_ADMIN_PASSWORD", "a first password");
 
     Loaded loaded = ConfigurationLoader.load(new Sources(null, environment, List.of(), List.of()));
@@ -585,7 +585,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void a_misspelt_variable_is_a_problem_where_its_section_is_known_else_a_warning() {
+  void a_misspelt_variable_is_an_error_in_a_known_section_and_otherwise_a_warning() {
     Map<String, String> misspelt =
         Map.of("RELAIS_LIMITS_PAYLOAD_BYTE", "1", "RELAIS_QUEUES_JOBS", "30d");
 
@@ -659,8 +659,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void two_listeners_on_one_address_are_refused_unless_the_port_is_free_to_choose()
-      throws IOException {
+  void two_listeners_on_one_address_are_refused_unless_the_port_is_0() throws IOException {
     Path same =
         file("listeners: [{bind: 127.0.0.1:1}, {bind: 127.0.0.1:1}, {bind: 127.0.0.1:18083}]\n");
 
@@ -680,7 +679,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void broken_yaml_names_the_place() throws IOException {
+  void invalid_yaml_is_reported_with_its_location() throws IOException {
     Path file = file("node: {id: n1\nstore: disk\n");
 
     assertThat(problems(file))
@@ -730,7 +729,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void levels_of_acknowledgements_are_checked_where_they_stand() throws IOException {
+  void invalid_acknowledgement_levels_are_reported_with_their_locations() throws IOException {
     Path file =
         file(
             """
@@ -768,7 +767,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void levels_of_acknowledgements_may_come_from_the_environment_and_from_options() {
+  void acknowledgement_levels_can_come_from_the_environment_and_from_options() {
     var sources =
         new Sources(
             null,
@@ -798,7 +797,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void sources_of_tokens_and_services_are_checked() throws IOException {
+  void jwt_and_http_authentication_settings_are_validated() throws IOException {
     Path secret = Files.writeString(folder.resolve("secret"), "a secret");
     Path none =
         file(
@@ -864,7 +863,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void a_rule_about_connecting_names_client_ids_and_no_topics() {
+  void a_connect_rule_takes_client_ids_but_no_topics() {
     String rule = "authorization.rules.0.";
     List<String> valid =
         List.of(rule + "effect=allow", rule + "action=connect", rule + "client-id=%u:*");
@@ -888,7 +887,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void rules_that_go_by_client_ids_which_anybody_may_take_are_warned_of() {
+  void rules_that_rely_on_client_ids_cause_a_warning_if_anybody_can_choose_any_id() {
     List<String> byId =
         List.of("authorization.rules.0.effect=allow", "authorization.rules.0.filter=of/%c/#");
     List<String> bound = new ArrayList<>(byId);
@@ -908,7 +907,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void what_is_wrong_with_metrics_and_alarms_is_said_at_their_keys() {
+  void errors_in_metrics_and_alarms_name_their_settings() {
     List<String> problems =
         problems(
             new Sources(
@@ -950,7 +949,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void webhooks_are_read_whole_and_what_is_wrong_is_said_at_its_key() throws IOException {
+  void all_webhook_settings_are_read_and_errors_name_their_settings() throws IOException {
     Path file =
         file(
             """
@@ -1073,7 +1072,8 @@ class ConfigurationLoaderTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-  void a_file_is_read_as_editors_save_it(Charset charset) throws IOException {
+  void a_file_may_use_utf_8_or_utf_16_with_a_byte_order_mark_and_crlf(Charset charset)
+      throws IOException {
     Path file = folder.resolve("saved.yaml");
     Files.writeString(file, "\uFEFF# Küche\r\nlog:\r\n  refusals: TRUE\r\n", charset);
 
@@ -1083,7 +1083,7 @@ class ConfigurationLoaderTest {
   }
 
   @Test
-  void a_rule_for_a_listener_that_does_not_exist_is_a_mistake() {
+  void a_rule_for_an_unknown_listener_is_an_error() {
     List<String> set =
         List.of(
             "listeners.0.name=lan",

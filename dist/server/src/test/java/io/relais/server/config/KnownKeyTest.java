@@ -32,7 +32,7 @@ class KnownKeyTest {
     "admin.bind, RESTART",
     "store, RESTART",
   })
-  void a_key_says_when_a_change_takes_effect(String key, Effect effect) {
+  void a_setting_declares_when_a_change_takes_effect(String key, Effect effect) {
     assertThat(SCHEMA.key(key)).map(KnownKey::effect).hasValue(effect);
   }
 
@@ -55,12 +55,12 @@ class KnownKeyTest {
         "acme.dns-hook | can only be set in the file",
         "admin.oidc.issuer | can only be set in the file",
       })
-  void what_the_api_cannot_set_is_said_with_its_reason(String key, String reason) {
+  void a_setting_that_the_api_cannot_change_is_refused_with_the_reason(String key, String reason) {
     assertThat(SCHEMA.problemWithSetting(key)).startsWith(reason);
   }
 
   @Test
-  void lists_sections_that_may_be_left_out_and_single_values_can_be_set() {
+  void lists_optional_sections_and_single_values_can_be_set() {
     assertThat(SCHEMA.problemWithSetting("listeners")).isNull();
     assertThat(SCHEMA.problemWithSetting("mqtt.acknowledge-topics")).isNull();
     assertThat(SCHEMA.problemWithSetting("authentication.http.url")).isNull();
@@ -69,7 +69,7 @@ class KnownKeyTest {
 
   /// Only administrators can change a new setting, unless its definition says otherwise.
   @Test
-  void a_bounded_key_sets_limits_only_and_nobody_what_is_the_files() {
+  void a_scoped_api_key_can_change_only_limits_and_nobody_can_change_file_only_settings() {
     Map<SetBy, List<String>> keys =
         ConfigurationLoader.load(ConfigurationLoader.Sources.none()).settings().stream()
             .map(Setting::key)
@@ -121,7 +121,7 @@ class KnownKeyTest {
   }
 
   @Test
-  void secrets_are_found_however_deep_they_lie() {
+  void secrets_are_found_at_any_nesting_depth() {
     JsonNode hooks =
         JsonMapper.shared()
             .readTree(

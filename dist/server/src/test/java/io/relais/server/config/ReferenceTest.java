@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 
 class ReferenceTest {
   @Test
-  void the_page_in_docs_is_what_the_records_say() throws IOException {
+  void the_configuration_page_matches_the_reference_generated_from_the_records()
+      throws IOException {
     Path page = Path.of("../../docs/configuration.md");
 
     String written = Files.exists(page) ? Files.readString(page) : "";

@@ -34,7 +34,8 @@ class SettingSecretsTest {
       telemetry.sinks.a | 'insecure': true                        | false
       telemetry.sinks.a | 'type': 'redis'                         | false
       """)
-  void a_stored_secret_stays_only_with_its_address(String key, String change, boolean stays) {
+  void a_stored_secret_is_kept_only_while_its_destination_is_unchanged(
+      String key, String change, boolean stays) {
     String entry = "{'type': 'kafka', 'url': 'mqtts://own', 'password': %s}";
 
     JsonNode result =

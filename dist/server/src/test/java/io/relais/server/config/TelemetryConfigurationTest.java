@@ -30,7 +30,7 @@ class TelemetryConfigurationTest {
   @TempDir private Path folder;
 
   @Test
-  void a_rule_has_all_that_the_file_says() throws IOException {
+  void a_rule_gets_all_its_settings_from_the_file() throws IOException {
     Loaded loaded =
         load(
             """
@@ -121,7 +121,7 @@ class TelemetryConfigurationTest {
         "{'password-file': 'x'}",
         "{'headers': [{'value-file': 'x'}]}"
       })
-  void the_api_names_no_files_with_secrets(String sink) {
+  void the_api_cannot_set_paths_of_secret_files(String sink) {
     assertThat(SCHEMA.problemWithSetting("telemetry.sinks.a", json(sink))).contains("in the file");
   }
 
@@ -146,7 +146,7 @@ class TelemetryConfigurationTest {
       sinks: {alarms: {type: http, url: "https://a.b"}} | sinks.alarms has a reserved name
       history: {memory-bytes: 1MiB}                     | history.memory-bytes is 1MiB
       """)
-  void mistakes_name_their_key(String yaml, String problem) {
+  void errors_name_their_setting(String yaml, String problem) {
     assertThatThrownBy(() -> load("telemetry: {" + yaml + "}", Map.of(), Stored.NONE))
         .hasMessageContaining("telemetry." + problem);
   }
@@ -167,7 +167,7 @@ class TelemetryConfigurationTest {
   }
 
   @Test
-  void the_constructor_without_payloads_takes_those_of_the_class_path() {
+  void the_constructor_without_payload_formats_uses_the_formats_on_the_class_path() {
     List<String> set = List.of("telemetry.rules.a.filter=a", "telemetry.rules.a.format=cbor");
     TelemetryConfiguration loaded =
         ConfigurationLoader.load(new ConfigurationLoader.Sources(null, Map.of(), List.of(), set))

@@ -62,7 +62,7 @@ class LogLineTest {
   }
 
   @Test
-  void the_levels_of_a_users_logback_file_stay() {
+  void levels_from_a_custom_logback_file_are_kept() {
     Logger cluster = (Logger) LoggerFactory.getLogger("io.relais.cluster");
     cluster.setLevel(Level.DEBUG);
     System.setProperty("logback.configurationFile", "own.xml");

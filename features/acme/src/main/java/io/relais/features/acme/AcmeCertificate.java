@@ -55,8 +55,8 @@ final class AcmeCertificate implements Worker.Task {
   private final String id;
   private final Attempts attempts;
   private final Ordering ordering;
-  private boolean hasAsked; // whether renewal advice was requested since startup
-  private volatile @Nullable String problemHere;
+  private boolean hasRequestedAdvice; // whether renewal advice was requested since startup
+  private volatile @Nullable String localProblem;
 
   /// Also writes the certificate file, so that listeners can open.
   AcmeCertificate(
@@ -96,9 +96,9 @@ final class AcmeCertificate implements Worker.Task {
       } finally {
         writeFile();
       }
-      problemHere = null;
+      localProblem = null;
     } catch (IOException | RuntimeException e) {
-      problemHere = "cannot store it: " + e;
+      localProblem = "cannot store it: " + e;
     }
     return POLL_INTERVAL;
   }
@@ -119,7 +119,7 @@ final class AcmeCertificate implements Worker.Task {
       renew(attempt);
     } else if (attempt != null) {
       if (wantsAdvice()) {
-        askForAdvice(requireNonNull(current()));
+        requestAdvice(requireNonNull(current()));
       }
       attempts.succeeded(attempt);
     }
@@ -150,11 +150,12 @@ final class AcmeCertificate implements Worker.Task {
 
   private boolean wantsAdvice() {
     Issued current = current();
-    return current != null && (!hasAsked || !documents.now().isBefore(renewal(current).askAt()));
+    return current != null
+        && (!hasRequestedAdvice || !documents.now().isBefore(renewal(current).askAt()));
   }
 
-  private void askForAdvice(Issued current) throws InterruptedException {
-    hasAsked = true;
+  private void requestAdvice(Issued current) throws InterruptedException {
+    hasRequestedAdvice = true;
     Renewal next = renewal(current);
     try {
       next =
@@ -165,13 +166,13 @@ final class AcmeCertificate implements Worker.Task {
           domains,
           Texts.cut(String.valueOf(e.getMessage()), PROBLEM_CHARS_MAX));
       next =
-          next.askAfter(Collections.max(List.of(ADVICE_RETRY, pauseAskedBy(e))), documents.now());
+          next.askAfter(Collections.max(List.of(ADVICE_RETRY, retryAfterOf(e))), documents.now());
     }
     documents.renewals.put(id, next);
   }
 
-  private static Duration pauseAskedBy(Exception e) {
-    return e instanceof Issuer.Failure failure ? failure.pause : Duration.ZERO;
+  private static Duration retryAfterOf(Exception e) {
+    return e instanceof Issuer.RequestFailedException failure ? failure.pause : Duration.ZERO;
   }
 
   private void renew(Attempts.Attempt attempt) throws InterruptedException {
@@ -180,7 +181,7 @@ final class AcmeCertificate implements Worker.Task {
       switch (ordering.advance(current)) {
         case Ordering.Waiting(Duration pause) -> attempts.paused(attempt, pause);
         case Ordering.Signed(Issued issued, Instant orderedAt) -> {
-          keep(issued, orderedAt, current);
+          storeCertificate(issued, orderedAt, current);
           attempts.succeeded(attempt);
         }
       }
@@ -193,14 +194,14 @@ final class AcmeCertificate implements Worker.Task {
       attempts.failed(
           attempt,
           reason,
-          pauseAskedBy(e),
+          retryAfterOf(e),
           current == null ? Duration.ofDays(1) : current.life().dividedBy(20));
     }
   }
 
   /// Stores a new certificate. The order is deleted last, so that this step is repeated after a
   /// crash.
-  private void keep(Issued issued, Instant orderedAt, @Nullable Issued old) {
+  private void storeCertificate(Issued issued, Instant orderedAt, @Nullable Issued old) {
     if (!issued.equals(old)) {
       Renewal renewal =
           Renewal.ofNew(
@@ -256,7 +257,7 @@ final class AcmeCertificate implements Worker.Task {
 
   /// Describes why no new certificate could be obtained, or returns null if there is no problem.
   @Nullable String problem() {
-    String reason = problemHere;
+    String reason = localProblem;
     if (reason == null && isDue()) {
       reason = Optional.ofNullable(attempts.problem()).orElse(slowOrder());
     }

@@ -32,7 +32,7 @@ final class Attempts {
   private static final int BURST = 5;
 
   private static final Duration REFILL = Duration.ofMinutes(12);
-  private static final Duration ASKED_MAX = Duration.ofDays(7);
+  private static final Duration RETRY_AFTER_MAX = Duration.ofDays(7);
 
   /// @param node the node that is ordering, or null if the attempt has ended
   /// @param nextAt when the next attempt may begin
@@ -151,6 +151,6 @@ final class Attempts {
   }
 
   private Instant after(Duration pause) {
-    return clock.instant().plus(Collections.min(List.of(pause, ASKED_MAX)));
+    return clock.instant().plus(Collections.min(List.of(pause, RETRY_AFTER_MAX)));
   }
 }

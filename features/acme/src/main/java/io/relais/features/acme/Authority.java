@@ -76,7 +76,7 @@ final class Authority implements Issuer {
 
   /// Runs a request on another thread with a timeout, because the library would wait forever for a
   /// response body.
-  private <T> T send(Request<T> request) throws Failure, InterruptedException {
+  private <T> T send(Request<T> request) throws RequestFailedException, InterruptedException {
     try (var acme = new AcmeSession(settings.directory(), tls)) {
       var task = new FutureTask<>(() -> request.run(acme));
       Threads.light().name("relais-acme-request").start(task);
@@ -85,10 +85,11 @@ final class Authority implements Issuer {
       } catch (ExecutionException | TimeoutException e) {
         accounts.clear();
         validated.clear();
-        if (e.getCause() instanceof AccountRequired required) {
+        if (e.getCause() instanceof AccountRequiredException required) {
           throw required;
         }
-        throw new Failure(explain(requireNonNullElse(e.getCause(), e)), acme.pause());
+        throw new RequestFailedException(
+            explain(requireNonNullElse(e.getCause(), e)), acme.pause());
       } finally {
         task.cancel(true);
       }
@@ -97,7 +98,7 @@ final class Authority implements Issuer {
 
   @Override
   public String create(KeyPair account, @Nullable X509Certificate replaces)
-      throws Failure, InterruptedException {
+      throws RequestFailedException, InterruptedException {
     accounts.clear();
     validated.clear();
     return send(acme -> newOrder(acme, login(acme, account), replaces).getLocation().toString());
@@ -121,12 +122,13 @@ final class Authority implements Issuer {
   }
 
   @Override
-  public boolean hasAccount(KeyPair account) throws Failure, InterruptedException {
+  public boolean hasAccount(KeyPair account) throws RequestFailedException, InterruptedException {
     return send(acme -> existingLogin(acme, account).isPresent());
   }
 
   @Override
-  public OrderState inspect(KeyPair account, String url) throws Failure, InterruptedException {
+  public OrderState inspect(KeyPair account, String url)
+      throws RequestFailedException, InterruptedException {
     return send(acme -> state(acme, login(acme, account).bindOrder(URI.create(url).toURL())));
   }
 
@@ -166,7 +168,7 @@ final class Authority implements Issuer {
     return order.getAuthorizations().stream()
         .sorted(Comparator.comparing(authorization -> authorization.getLocation().toString()))
         .filter(authorization -> !isValid(authorization))
-        .map(authorization -> need(authorization, acme.pause()));
+        .map(authorization -> authorizationState(authorization, acme.pause()));
   }
 
   private boolean isValid(Authorization authorization) {
@@ -175,7 +177,7 @@ final class Authority implements Issuer {
         || (authorization.getStatus() == Status.VALID && validated.add(url));
   }
 
-  private OrderState need(Authorization authorization, Duration pause) {
+  private OrderState authorizationState(Authorization authorization, Duration pause) {
     String domain = authorization.getIdentifier().getDomain();
     if (!settings.domains().contains(domain) && !settings.domains().contains("*." + domain)) {
       return new Invalid(
@@ -205,7 +207,8 @@ final class Authority implements Issuer {
   }
 
   @Override
-  public void validate(KeyPair account, Solver.Proof proof) throws Failure, InterruptedException {
+  public void validate(KeyPair account, Solver.Proof proof)
+      throws RequestFailedException, InterruptedException {
     var unused =
         send(
             acme -> {
@@ -219,7 +222,8 @@ final class Authority implements Issuer {
   }
 
   @Override
-  public void sign(KeyPair account, String url, KeyPair key) throws Failure, InterruptedException {
+  public void sign(KeyPair account, String url, KeyPair key)
+      throws RequestFailedException, InterruptedException {
     var unused =
         send(
             acme -> {
@@ -230,7 +234,8 @@ final class Authority implements Issuer {
   }
 
   @Override
-  public Advice advise(X509Certificate certificate) throws Failure, InterruptedException {
+  public Advice advise(X509Certificate certificate)
+      throws RequestFailedException, InterruptedException {
     return send(
         acme -> {
           URL base = acme.session.resourceUrlOptional(Resource.RENEWAL_INFO).orElse(null);
@@ -283,7 +288,8 @@ final class Authority implements Issuer {
     }
   }
 
-  private Login register(Session session, KeyPair key) throws AcmeException, AccountRequired {
+  private Login register(Session session, KeyPair key)
+      throws AcmeException, AccountRequiredException {
     AccountBuilder account = new AccountBuilder().useKeyPair(key).agreeToTermsOfService();
     if (settings.email() != null) {
       account.addEmail(settings.email());
@@ -292,7 +298,7 @@ final class Authority implements Issuer {
       // The library would choose the algorithm by key length, but all CAs accept HS256.
       account.withKeyIdentifier(settings.eabKid(), settings.eabHmacKey()).withMacAlgorithm("HS256");
     } else if (session.getMetadata().isExternalAccountRequired()) {
-      throw new AccountRequired();
+      throw new AccountRequiredException();
     }
     return account.createLogin(session);
   }

@@ -17,11 +17,11 @@ import org.shredzone.acme4j.challenge.Http01Challenge;
 final class HttpSolver implements Solver, WebServer.Handler {
   private static final String PATH = "/.well-known/acme-challenge/";
 
-  private final DocumentCollection<String> answers;
+  private final DocumentCollection<String> responses;
   private final Runnable letOthersCatchUp;
 
   HttpSolver(DocumentStore store, Runnable letOthersCatchUp) {
-    this.answers = new DocumentCollection<>(store, "acme-challenges", String.class);
+    this.responses = new DocumentCollection<>(store, "acme-challenges", String.class);
     this.letOthersCatchUp = letOthersCatchUp;
   }
 
@@ -32,13 +32,13 @@ final class HttpSolver implements Solver, WebServer.Handler {
 
   @Override
   public void present(Proof proof) {
-    answers.put(proof.name(), proof.value());
+    responses.put(proof.name(), proof.value());
     letOthersCatchUp.run();
   }
 
   @Override
   public void cleanUp(Proof proof) {
-    answers.drop(proof.name());
+    responses.drop(proof.name());
   }
 
   @Override
@@ -50,9 +50,9 @@ final class HttpSolver implements Solver, WebServer.Handler {
   @Override
   public void handle(Exchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
-    String response = path.startsWith(PATH) ? answers.get(path.substring(PATH.length())) : null;
+    String response = path.startsWith(PATH) ? responses.get(path.substring(PATH.length())) : null;
     String text = response == null ? "Relais answers only ACME challenges here.\n" : response;
-    ApiRouter.protect(exchange);
+    ApiRouter.setSecurityHeaders(exchange);
     ApiRouter.send(exchange, response == null ? 404 : 200, text.getBytes(UTF_8), "text/plain");
   }
 }

@@ -12,20 +12,20 @@ import org.jspecify.annotations.Nullable;
 /// processing.
 interface Issuer {
   /// Thrown when a request fails. The request may still have taken effect.
-  class Failure extends IOException {
+  class RequestFailedException extends IOException {
     /// The delay that the CA has requested before a retry. Zero or negative if it has requested
     /// none.
     final Duration pause;
 
-    Failure(String reason, Duration pause) {
+    RequestFailedException(String reason, Duration pause) {
       super(reason);
       this.pause = pause;
     }
   }
 
   /// The CA has no account for this key, and creates one only with external account binding.
-  final class AccountRequired extends Failure {
-    AccountRequired() {
+  final class AccountRequiredException extends RequestFailedException {
+    AccountRequiredException() {
       super("this CA requires acme.eab-kid and acme.eab-hmac-key", Duration.ZERO);
     }
   }
@@ -42,10 +42,10 @@ interface Issuer {
 
   record Valid(List<X509Certificate> chain) implements OrderState {}
 
-  record Invalid(String why) implements OrderState {}
+  record Invalid(String reason) implements OrderState {}
 
   /// The CA does not know this order for this account.
-  record Unknown(String why) implements OrderState {}
+  record Unknown(String reason) implements OrderState {}
 
   record Window(Instant start, Instant end) {}
 
@@ -57,18 +57,21 @@ interface Issuer {
   /// @param account the account key. The issuer creates the account, or looks up the existing one
   /// @return the URL of the new order
   String create(KeyPair account, @Nullable X509Certificate replaces)
-      throws Failure, InterruptedException;
+      throws RequestFailedException, InterruptedException;
 
   /// Whether the CA has an account for this key. Never creates an account.
-  boolean hasAccount(KeyPair account) throws Failure, InterruptedException;
+  boolean hasAccount(KeyPair account) throws RequestFailedException, InterruptedException;
 
-  OrderState inspect(KeyPair account, String order) throws Failure, InterruptedException;
+  OrderState inspect(KeyPair account, String order)
+      throws RequestFailedException, InterruptedException;
 
   /// Requests that the CA verify the proof.
-  void validate(KeyPair account, Solver.Proof proof) throws Failure, InterruptedException;
+  void validate(KeyPair account, Solver.Proof proof)
+      throws RequestFailedException, InterruptedException;
 
   /// Finalizes an order that is ready.
-  void sign(KeyPair account, String order, KeyPair key) throws Failure, InterruptedException;
+  void sign(KeyPair account, String order, KeyPair key)
+      throws RequestFailedException, InterruptedException;
 
-  Advice advise(X509Certificate certificate) throws Failure, InterruptedException;
+  Advice advise(X509Certificate certificate) throws RequestFailedException, InterruptedException;
 }

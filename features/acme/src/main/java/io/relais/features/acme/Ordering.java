@@ -92,7 +92,7 @@ final class Ordering {
       throws IOException, GeneralSecurityException, InterruptedException {
     try {
       return advance(account(), current);
-    } catch (Issuer.AccountRequired e) {
+    } catch (Issuer.AccountRequiredException e) {
       return advance(adoptStoredAccount().orElseThrow(() -> e), current);
     }
   }

@@ -33,7 +33,7 @@ class AcmeCertificateTest {
 
   private final MemoryDocuments store = new MemoryDocuments();
   private final MemoryDocuments second = store.follower("n2");
-  private final FakeAuthority authority = new FakeAuthority(store.clock);
+  private final FakeAuthority ca = new FakeAuthority(store.clock);
   private Clock system = store.clock;
   private String key = "a";
   @TempDir private Path folder;
@@ -43,8 +43,8 @@ class AcmeCertificateTest {
         new AcmeDocuments(node, node.secrets(key)),
         requireNonNull(Configured.load("acme", keys).configuration().acme()),
         Files.createDirectories(folder.resolve(node.node())),
-        authority,
-        authority,
+        ca,
+        ca,
         () -> Set.of("n1", "n2"),
         system);
   }
@@ -57,7 +57,7 @@ class AcmeCertificateTest {
     return Files.readString(AcmeConfiguration.fileIn(folder.resolve(node)));
   }
 
-  private void pass(int times, Duration interval, AcmeCertificate... nodes)
+  private void runSteps(int times, Duration interval, AcmeCertificate... nodes)
       throws InterruptedException {
     for (int i = 0; i < times; i++) {
       for (AcmeCertificate node : nodes) {
@@ -68,21 +68,21 @@ class AcmeCertificateTest {
   }
 
   private AcmeCertificate settled(AcmeCertificate node) throws InterruptedException {
-    pass(5, SECOND, node);
+    runSteps(5, SECOND, node);
     return node;
   }
 
   private void fail(String request, Duration pause) {
-    authority.fault =
+    ca.fault =
         at -> {
           if (at.equals(request)) {
-            throw new Issuer.Failure("503", pause);
+            throw new Issuer.RequestFailedException("503", pause);
           }
         };
   }
 
   private Issuer.Window past() {
-    return new Issuer.Window(authority.now().minus(HOUR), authority.now().minus(MINUTE));
+    return new Issuer.Window(ca.now().minus(HOUR), ca.now().minus(MINUTE));
   }
 
   @Test
@@ -91,23 +91,23 @@ class AcmeCertificateTest {
     AcmeCertificate first = settled(start(store));
     String old = served("n1");
 
-    pass(70 * 4, HOUR.multipliedBy(6), start(second), first);
+    runSteps(70 * 4, HOUR.multipliedBy(6), start(second), first);
 
-    assertThat(authority.created).extracting(Duration::toDays).containsExactly(0L, 60L);
+    assertThat(ca.created).extracting(Duration::toDays).containsExactly(0L, 60L);
     assertThat(served("n1")).isEqualTo(served("n2")).isNotEqualTo(old);
-    assertThat(authority.accounts).hasSize(1);
-    assertThat(authority.replaced).hasSize(1);
+    assertThat(ca.accounts).hasSize(1);
+    assertThat(ca.replaced).hasSize(1);
     assertThat(first.problem()).isNull();
   }
 
   @Test
-  void all_nodes_keep_to_the_schedule_of_lets_encrypt() throws Exception {
+  void all_nodes_follow_the_retry_schedule_of_lets_encrypt() throws Exception {
     fail("create", Duration.ZERO);
     AcmeCertificate other = start(second);
 
-    pass(3_000, MINUTE, start(store), other);
+    runSteps(3_000, MINUTE, start(store), other);
 
-    assertThat(authority.created)
+    assertThat(ca.created)
         .extracting(Duration::toMinutes)
         .containsExactly(0L, 1L, 11L, 111L, 1_551L, 2_991L);
     assertThat(other.problem())
@@ -116,45 +116,45 @@ class AcmeCertificateTest {
   }
 
   @Test
-  void a_certificate_with_a_short_life_is_tried_more_often() throws Exception {
-    authority.life = Duration.ofHours(12);
+  void renewal_of_a_short_lived_certificate_is_retried_more_often() throws Exception {
+    ca.lifetime = Duration.ofHours(12);
     AcmeCertificate node = settled(start(store));
     fail("create", Duration.ZERO);
-    pass(11 * 60, MINUTE, node);
-    authority.fault = _ -> {};
-    pass(59, MINUTE, node);
+    runSteps(11 * 60, MINUTE, node);
+    ca.fault = _ -> {};
+    runSteps(59, MINUTE, node);
 
-    assertThat(authority.signed).hasSize(2);
+    assertThat(ca.signed).hasSize(2);
   }
 
   @Test
-  void a_rate_limit_outlasts_restarts_and_requests() throws Exception {
+  void a_rate_limit_survives_restarts_and_manual_renewal_requests() throws Exception {
     fail("create", Duration.ofDays(3));
-    pass(1, HOUR, start(store));
+    runSteps(1, HOUR, start(store));
     AcmeCertificate again = start(store);
     again.renewNow();
 
     assertThat(again.problem()).contains("503");
-    pass(72, HOUR, again, start(second, "domains=example.com key-type=rsa"));
-    assertThat(authority.created).extracting(Duration::toHours).containsExactly(0L, 72L);
+    runSteps(72, HOUR, again, start(second, "domains=example.com key-type=rsa"));
+    assertThat(ca.created).extracting(Duration::toHours).containsExactly(0L, 72L);
   }
 
   @Test
-  void a_restart_or_a_request_ends_the_pause_but_only_five_times() throws Exception {
-    authority.reachesUs = false;
+  void a_restart_or_a_manual_renewal_ends_the_backoff_but_only_five_times() throws Exception {
+    ca.reachesUs = false;
     settled(start(store));
     AcmeCertificate again = start(store);
     assertThat(again.problem()).isNull();
     settled(again).renewNow();
     settled(again);
-    assertThat(authority.created).hasSize(3);
+    assertThat(ca.created).hasSize(3);
 
     for (int i = 0; i < 5; i++) {
       settled(start(store));
     }
 
-    assertThat(authority.created).hasSize(5);
-    assertThat(authority.presented).isEmpty();
+    assertThat(ca.created).hasSize(5);
+    assertThat(ca.presented).isEmpty();
   }
 
   @ParameterizedTest
@@ -168,116 +168,115 @@ class AcmeCertificateTest {
         "after sign",
         "download"
       })
-  void another_node_resumes_the_order_of_one_that_has_died(String request) throws Exception {
-    authority.fault =
+  void another_node_resumes_the_order_of_a_dead_node(String request) throws Exception {
+    ca.fault =
         at -> {
           if (at.equals(request)) {
             throw new InterruptedException();
           }
         };
     assertThatThrownBy(() -> settled(start(store))).isInstanceOf(InterruptedException.class);
-    authority.fault = _ -> {};
+    ca.fault = _ -> {};
     AcmeCertificate other = start(second);
 
-    pass(9, MINUTE, other);
+    runSteps(9, MINUTE, other);
     assertThat(other.status().expiresAt()).isNull();
-    pass(5, MINUTE, other);
+    runSteps(5, MINUTE, other);
 
     assertThat(other.status().expiresAt()).isNotNull();
-    assertThat(authority.signed).hasSize(1);
-    assertThat(authority.presented).isEmpty();
+    assertThat(ca.signed).hasSize(1);
+    assertThat(ca.presented).isEmpty();
   }
 
   @Test
   void a_download_that_fails_for_six_days_costs_one_certificate() throws Exception {
     fail("download", Duration.ZERO);
-    pass(6 * 24, HOUR, start(store));
-    authority.fault = _ -> {};
+    runSteps(6 * 24, HOUR, start(store));
+    ca.fault = _ -> {};
 
     assertThat(settled(start(second)).status().expiresAt()).isNotNull();
-    assertThat(authority.signed).hasSize(1);
+    assertThat(ca.signed).hasSize(1);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
   void a_week_of_faults_wastes_no_certificate(int seed) throws Exception {
     var random = new SplittableRandom(seed);
-    authority.delay = Duration.ofMinutes(4);
-    authority.fault =
+    ca.delay = Duration.ofMinutes(4);
+    ca.fault =
         _ -> {
           store.isFull = random.nextInt(8) == 0;
           if (random.nextInt(3) == 0) {
-            throw new Issuer.Failure("503", HOUR.multipliedBy(random.nextInt(3)));
+            throw new Issuer.RequestFailedException("503", HOUR.multipliedBy(random.nextInt(3)));
           }
         };
     for (int restart = 0; restart < 14; restart++) {
       store.isFull = false;
-      pass(24, MINUTE.multipliedBy(30), start(store), start(second));
+      runSteps(24, MINUTE.multipliedBy(30), start(store), start(second));
     }
-    authority.fault = _ -> {};
+    ca.fault = _ -> {};
     AcmeCertificate node = start(second);
-    pass(12, HOUR, node);
+    runSteps(12, HOUR, node);
 
     assertThat(node.status().renewAt()).isNotNull();
-    assertThat(authority.signed).hasSize(1);
-    assertThat(authority.presented).isEmpty();
+    assertThat(ca.signed).hasSize(1);
+    assertThat(ca.presented).isEmpty();
   }
 
   @Test
-  void a_slow_authority_is_waited_for_with_few_requests() throws Exception {
-    authority.delay = Duration.ofMinutes(40);
+  void a_slow_ca_is_polled_with_few_requests() throws Exception {
+    ca.delay = Duration.ofMinutes(40);
     AcmeCertificate node = start(store);
 
-    pass(35 * 6, SECOND.multipliedBy(10), node);
+    runSteps(35 * 6, SECOND.multipliedBy(10), node);
     assertThat(node.problem()).contains("has been processing the order");
-    pass(70 * 6, SECOND.multipliedBy(10), node);
+    runSteps(70 * 6, SECOND.multipliedBy(10), node);
 
     assertThat(node.status().expiresAt()).isNotNull();
-    assertThat(authority.created).hasSize(1);
-    assertThat(authority.requests).isLessThan(60);
+    assertThat(ca.created).hasSize(1);
+    assertThat(ca.requests).isLessThan(60);
   }
 
   @Test
-  void an_order_that_the_authority_has_lost_is_replaced_but_not_at_once() throws Exception {
+  void an_order_that_the_ca_has_lost_is_replaced_but_not_immediately() throws Exception {
     AcmeCertificate node = start(store);
     node.step();
-    authority.orders.clear();
+    ca.orders.clear();
 
-    pass(120, MINUTE, node);
+    runSteps(120, MINUTE, node);
 
-    assertThat(authority.created).extracting(Duration::toMinutes).containsExactly(0L, 112L);
+    assertThat(ca.created).extracting(Duration::toMinutes).containsExactly(0L, 112L);
     assertThat(node.problem()).isNull();
   }
 
   @Test
-  void the_window_of_the_authority_decides_but_not_beyond_the_expiry() throws Exception {
-    authority.windows =
+  void the_renewal_window_of_the_ca_applies_but_not_beyond_the_expiry() throws Exception {
+    ca.windows =
         of -> {
           Instant start =
-              of.getNotBefore()
-                  .toInstant()
-                  .plus(Duration.ofDays(authority.signed.size() == 1 ? 70 : 500));
+              of.getNotBefore().toInstant().plus(Duration.ofDays(ca.signed.size() == 1 ? 70 : 500));
           return new Issuer.Window(start, start.plus(HOUR));
         };
 
-    pass(160 * 4, HOUR.multipliedBy(6), settled(start(store)));
+    runSteps(160 * 4, HOUR.multipliedBy(6), settled(start(store)));
 
-    assertThat(authority.created).extracting(Duration::toDays).containsExactly(0L, 70L, 151L);
+    assertThat(ca.created).extracting(Duration::toDays).containsExactly(0L, 70L, 151L);
   }
 
   @Test
   void a_revoked_certificate_is_replaced_within_hours_but_not_in_a_loop() throws Exception {
-    authority.clockAhead = Duration.ofMinutes(50);
+    ca.clockAhead = Duration.ofMinutes(50);
     AcmeCertificate node = settled(start(store));
-    authority.windows = _ -> past();
+    ca.windows = _ -> past();
 
-    pass(7 * 24, HOUR, node);
+    runSteps(7 * 24, HOUR, node);
 
-    assertThat(authority.created).extracting(Duration::toHours).containsExactly(0L, 7L, 43L, 113L);
+    assertThat(ca.created).extracting(Duration::toHours).containsExactly(0L, 7L, 43L, 113L);
   }
 
   @Test
-  void without_advice_it_renews_as_usual_and_raises_no_alarm() throws Exception {
+  void without_renewal_information_the_default_schedule_applies_and_no_alarm_is_raised()
+      throws Exception {
     fail("advise", Duration.ZERO);
     AcmeCertificate node = settled(start(store));
 
@@ -297,29 +296,29 @@ class AcmeCertificateTest {
 
   @ParameterizedTest
   @ValueSource(ints = {-300, 300})
-  void a_wrong_clock_of_the_authority_changes_no_renewal(int days) throws Exception {
-    authority.clockAhead = Duration.ofDays(days);
+  void a_wrong_ca_clock_does_not_change_the_renewal_time(int days) throws Exception {
+    ca.clockAhead = Duration.ofDays(days);
     AcmeCertificate node = settled(start(store));
 
-    pass(70, Duration.ofDays(1), node);
+    runSteps(70, Duration.ofDays(1), node);
 
-    assertThat(authority.created).extracting(Duration::toDays).containsExactly(0L, 60L);
+    assertThat(ca.created).extracting(Duration::toDays).containsExactly(0L, 60L);
     assertThat(node.problem()).contains("check the clock");
   }
 
   @Test
-  void the_clock_of_one_node_counts_only_if_the_authority_agrees() throws Exception {
+  void the_clock_of_one_node_triggers_a_renewal_only_if_the_ca_clock_agrees() throws Exception {
     settled(start(store));
     var ahead = new ManualClock();
     ahead.advance(Duration.ofDays(80));
     system = ahead;
     AcmeCertificate node = settled(start(second));
-    assertThat(authority.signed).hasSize(1);
+    assertThat(ca.signed).hasSize(1);
 
-    authority.clockAhead = Duration.ofDays(80);
-    pass(48, HOUR, node);
+    ca.clockAhead = Duration.ofDays(80);
+    runSteps(48, HOUR, node);
 
-    assertThat(authority.signed).hasSize(2);
+    assertThat(ca.signed).hasSize(2);
   }
 
   @Test
@@ -328,8 +327,8 @@ class AcmeCertificateTest {
     String old = served("n1");
     fail("create", Duration.ZERO);
 
-    pass(2, Duration.ofDays(61), node);
-    pass(1, SECOND, start(store, "domains=example.org"));
+    runSteps(2, Duration.ofDays(61), node);
+    runSteps(1, SECOND, start(store, "domains=example.org"));
 
     assertThat(node.problem()).contains("expired at 2026-04-01");
     assertThat(served("n1")).isEqualTo(old);
@@ -340,15 +339,15 @@ class AcmeCertificateTest {
     AcmeCertificate other = settled(start(second));
     String leaked = served("n2");
     String rsa = "domains=example.com key-type=rsa";
-    pass(10, SECOND, start(store, rsa), other);
-    assertThat(authority.signed).hasSize(2);
+    runSteps(10, SECOND, start(store, rsa), other);
+    assertThat(ca.signed).hasSize(2);
 
     settled(start(second, rsa));
     AcmeCertificate back = start(second);
 
     assertThat(served("n2")).isNotEqualTo(leaked);
     settled(back);
-    assertThat(authority.signed).hasSize(3);
+    assertThat(ca.signed).hasSize(3);
   }
 
   @Test
@@ -362,12 +361,13 @@ class AcmeCertificateTest {
       all.add(served("n1"));
     }
 
-    assertThat(all).hasSize(5).hasSameSizeAs(authority.signed);
+    assertThat(all).hasSize(5).hasSameSizeAs(ca.signed);
     assertThatThrownBy(node::renewNow).hasMessageContaining("try again at 2026-01-02T10");
   }
 
   @Test
-  void keys_are_encrypted_and_a_restore_without_them_orders_anew() throws Exception {
+  void private_keys_are_encrypted_and_a_restore_that_cannot_decrypt_them_orders_again()
+      throws Exception {
     AcmeCertificate node = settled(start(store));
     node.renewNow();
     node.step();
@@ -380,7 +380,7 @@ class AcmeCertificateTest {
     key = "b";
 
     assertThat(settled(start(second)).status().renewAt()).isNotNull();
-    assertThat(authority.accounts).hasSize(2);
+    assertThat(ca.accounts).hasSize(2);
   }
 
   @Test
@@ -392,21 +392,21 @@ class AcmeCertificateTest {
     store.isFull = true;
     node.step();
 
-    assertThat(authority.created).isEmpty();
+    assertThat(ca.created).isEmpty();
     assertThat(node.problem()).contains("cannot store it");
     assertThat(served("n1")).contains("BEGIN CERTIFICATE");
   }
 
   @Test
-  void a_signed_order_is_kept_although_the_authority_denies_it_for_hours() throws Exception {
+  void a_signed_order_is_kept_even_if_the_ca_cannot_find_it_for_hours() throws Exception {
     AcmeCertificate node = start(store);
-    pass(2, SECOND, node);
-    var orders = Map.copyOf(authority.orders);
-    authority.orders.clear();
-    pass(5, HOUR, node);
-    authority.orders.putAll(orders);
+    runSteps(2, SECOND, node);
+    var orders = Map.copyOf(ca.orders);
+    ca.orders.clear();
+    runSteps(5, HOUR, node);
+    ca.orders.putAll(orders);
 
     assertThat(settled(start(store)).status().renewAt()).isNotNull();
-    assertThat(authority.signed).hasSize(1);
+    assertThat(ca.signed).hasSize(1);
   }
 }

@@ -28,7 +28,7 @@ final class FakeAuthority implements Issuer, Solver {
   /// `sign`. For some requests, it is called again after the request has taken effect, as in `after
   /// sign`.
   interface Fault {
-    void at(String request) throws Failure, InterruptedException;
+    void at(String request) throws RequestFailedException, InterruptedException;
   }
 
   static final class Order {
@@ -46,7 +46,7 @@ final class FakeAuthority implements Issuer, Solver {
   final List<Proof> presented = new ArrayList<>();
   Fault fault = _ -> {};
   Function<X509Certificate, @Nullable Window> windows = _ -> null;
-  Duration life = Duration.ofDays(90);
+  Duration lifetime = Duration.ofDays(90);
   Duration delay = Duration.ZERO;
   Duration clockAhead = Duration.ZERO;
   boolean reachesUs = true;
@@ -65,14 +65,14 @@ final class FakeAuthority implements Issuer, Solver {
     return clock.instant().plus(clockAhead);
   }
 
-  private void on(String request) throws Failure, InterruptedException {
+  private void on(String request) throws RequestFailedException, InterruptedException {
     requests++;
     fault.at(request);
   }
 
   @Override
   public String create(KeyPair account, @Nullable X509Certificate replaces)
-      throws Failure, InterruptedException {
+      throws RequestFailedException, InterruptedException {
     created.add(Duration.between(begin, clock.instant()));
     on("create");
     accounts.add(account.getPublic());
@@ -84,13 +84,14 @@ final class FakeAuthority implements Issuer, Solver {
   }
 
   @Override
-  public boolean hasAccount(KeyPair account) throws Failure, InterruptedException {
+  public boolean hasAccount(KeyPair account) throws RequestFailedException, InterruptedException {
     on("hasAccount");
     return accounts.contains(account.getPublic());
   }
 
   @Override
-  public OrderState inspect(KeyPair account, String url) throws Failure, InterruptedException {
+  public OrderState inspect(KeyPair account, String url)
+      throws RequestFailedException, InterruptedException {
     on("inspect");
     Order order = orders.get(url);
     if (order == null) {
@@ -112,25 +113,29 @@ final class FakeAuthority implements Issuer, Solver {
   }
 
   @Override
-  public void validate(KeyPair account, Proof proof) throws Failure, InterruptedException {
+  public void validate(KeyPair account, Proof proof)
+      throws RequestFailedException, InterruptedException {
     on("validate");
     requireNonNull(orders.get(proof.challenge())).validatesAt = now().plus(delay);
     fault.at("after validate");
   }
 
   @Override
-  public void sign(KeyPair account, String url, KeyPair key) throws Failure, InterruptedException {
+  public void sign(KeyPair account, String url, KeyPair key)
+      throws RequestFailedException, InterruptedException {
     on("sign");
     signed.add(Duration.between(begin, clock.instant()));
     Order order = requireNonNull(orders.get(url));
     order.certificate =
-        ca.issue(new X500Principal("CN=example.com"), key, now(), now().plus(life)).certificate();
+        ca.issue(new X500Principal("CN=example.com"), key, now(), now().plus(lifetime))
+            .certificate();
     order.signsAt = now().plus(delay);
     fault.at("after sign");
   }
 
   @Override
-  public Advice advise(X509Certificate certificate) throws Failure, InterruptedException {
+  public Advice advise(X509Certificate certificate)
+      throws RequestFailedException, InterruptedException {
     on("advise");
     return new Advice(windows.apply(certificate), now(), Duration.ZERO);
   }

@@ -11,9 +11,9 @@ import java.util.LinkedHashMap;
 /// Owner: the thread of [Notifier]. Limits: tracks the alarms that have ended within the last
 /// [#RETENTION].
 final class AlarmFlapDetector {
-  private static final int FREE = 2;
+  private static final int UNDELAYED_ENDS = 2;
   private static final Backoff PAUSES = new Backoff(Duration.ofMinutes(2), Duration.ofMinutes(30));
-  private static final Duration FORGOTTEN = Duration.ofHours(1);
+  private static final Duration RETENTION = Duration.ofHours(1);
 
   private record Ended(long millis, int times) {}
 
@@ -22,7 +22,7 @@ final class AlarmFlapDetector {
   /// Returns how long to delay the notification the next time that this alarm ends.
   Duration pause(String key, long nowMillis) {
     int times = times(key, nowMillis);
-    return times <= FREE ? Duration.ZERO : PAUSES.limit(times - FREE);
+    return times <= UNDELAYED_ENDS ? Duration.ZERO : PAUSES.limit(times - UNDELAYED_ENDS);
   }
 
   void onEnded(String key, long nowMillis) {
@@ -31,7 +31,7 @@ final class AlarmFlapDetector {
 
   private int times(String key, long nowMillis) {
     while (!byKey.isEmpty()
-        && nowMillis - byKey.firstEntry().getValue().millis > FORGOTTEN.toMillis()) {
+        && nowMillis - byKey.firstEntry().getValue().millis > RETENTION.toMillis()) {
       byKey.pollFirstEntry();
     }
     Ended last = byKey.get(key);

@@ -30,13 +30,13 @@ final class AlarmLog implements Alarms.Listener {
   static final int KEPT_MAX = 1_000;
 
   private final Administration broker;
-  private final DocumentCollection<Alarm> shelf;
+  private final DocumentCollection<Alarm> documents;
 
   /// Clears all alarms that were active when the node stopped. Also clears the alarms of nodes that
   /// no longer belong to the cluster.
   AlarmLog(Administration broker) {
     this.broker = broker;
-    this.shelf = new DocumentCollection<>(broker, COLLECTION, Alarm.class);
+    this.documents = new DocumentCollection<>(broker, COLLECTION, Alarm.class);
     ClusterView cluster = broker.store().cluster();
     Predicate<Alarm> ofMember =
         alarm ->
@@ -44,10 +44,10 @@ final class AlarmLog implements Alarms.Listener {
                 && alarm.node() != null
                 && (cluster.members().contains(alarm.node())
                     || cluster.addresses().containsKey(alarm.node()));
-    shelf.putAll(ended(alarm -> isOwn(alarm) || !ofMember.test(alarm)));
+    documents.putAll(ended(alarm -> isLocal(alarm) || !ofMember.test(alarm)));
   }
 
-  private boolean isOwn(Alarm alarm) {
+  private boolean isLocal(Alarm alarm) {
     return !broker.store().isShared() || broker.store().node().equals(alarm.node());
   }
 
@@ -55,7 +55,7 @@ final class AlarmLog implements Alarms.Listener {
     // This runs every second, so skip cleared alarms without parsing them.
     return broker.store().documents().all(COLLECTION).entrySet().stream()
         .filter(entry -> !isCleared(entry.getValue()))
-        .map(entry -> shelf.get(entry.getKey()))
+        .map(entry -> documents.get(entry.getKey()))
         .filter(Objects::nonNull)
         .filter(alarm -> alarm.clearedAt() == null);
   }
@@ -69,7 +69,9 @@ final class AlarmLog implements Alarms.Listener {
 
   /// Active alarms of the other nodes in the cluster.
   List<Alarm> ofOthers() {
-    return broker.store().isShared() ? active().filter(alarm -> !isOwn(alarm)).toList() : List.of();
+    return broker.store().isShared()
+        ? active().filter(alarm -> !isLocal(alarm)).toList()
+        : List.of();
   }
 
   /// If the alarm reports that a node is gone, this also clears that node's alarms, because nothing
@@ -79,24 +81,24 @@ final class AlarmLog implements Alarms.Listener {
     LOG.warn("Alarm {}{}: {}", alarm.name(), of(alarm), alarm.message());
     if (alarm.name().equals(NodeAlarm.NODE_GONE.kind.name())) {
       ended(otherAlarm -> Objects.equals(otherAlarm.node(), alarm.subject()))
-          .forEach(shelf::putLater);
+          .forEach(documents::putLater);
     }
-    keep(alarm, "$events/alarm/raised");
+    storeAndPublish(alarm, "$events/alarm/raised");
   }
 
   @Override
   public void cleared(Alarm alarm) {
     LOG.info("Alarm {}{} has ended", alarm.name(), of(alarm));
-    keep(alarm, "$events/alarm/cleared");
+    storeAndPublish(alarm, "$events/alarm/cleared");
   }
 
   private static String of(Alarm alarm) {
     return alarm.subject() == null ? "" : " of " + alarm.subject();
   }
 
-  private void keep(Alarm alarm, String topic) {
+  private void storeAndPublish(Alarm alarm, String topic) {
     try {
-      shelf.putLater(alarm.id(), alarm);
+      documents.putLater(alarm.id(), alarm);
       broker
           .messages()
           .publishEvent(
@@ -134,8 +136,8 @@ final class AlarmLog implements Alarms.Listener {
   void trim() {
     broker.store().documents().all(COLLECTION).entrySet().stream()
         .filter(document -> isCleared(document.getValue()))
-        .limit(Math.max(0, shelf.size() - KEPT_MAX))
-        .forEach(document -> shelf.dropLater(document.getKey()));
+        .limit(Math.max(0, documents.size() - KEPT_MAX))
+        .forEach(document -> documents.dropLater(document.getKey()));
   }
 
   private static boolean isCleared(String json) {
@@ -143,10 +145,10 @@ final class AlarmLog implements Alarms.Listener {
   }
 
   NavigableSet<String> newestFirst() {
-    return shelf.ids().descendingSet();
+    return documents.ids().descendingSet();
   }
 
   @Nullable Alarm get(String id) {
-    return shelf.get(id);
+    return documents.get(id);
   }
 }

@@ -39,15 +39,15 @@ import org.jspecify.annotations.Nullable;
 /// Owner: the thread `relais-alarms`.
 final class AlarmWatch {
   // the alarm subject for the cluster certificate
-  private static final String OF_CLUSTER = "cluster.tls";
-  private static final int DISK_EACH_SECONDS = 5;
+  private static final String CLUSTER_SUBJECT = "cluster.tls";
+  private static final int DISK_CHECK_SECONDS = 5;
 
   /// Measures how long a thread takes to run a new task.
   private final class Ping {
     private final Supplier<CompletableFuture<?>> reach;
     private long sentNanos;
-    private volatile long cameNanos;
-    private volatile boolean onTheWay;
+    private volatile long lastLatencyNanos;
+    private volatile boolean inFlight;
 
     Ping(Supplier<CompletableFuture<?>> reach) {
       this.reach = reach;
@@ -55,10 +55,10 @@ final class AlarmWatch {
 
     /// Returns the latency of the last ping, or the time elapsed so far if a ping is still in
     /// flight. Starts a new ping if none is in flight.
-    long lookNanos() {
-      long took = onTheWay ? clock.nanos() - sentNanos : cameNanos;
-      if (!onTheWay) {
-        onTheWay = true;
+    long sampleNanos() {
+      long took = inFlight ? clock.nanos() - sentNanos : lastLatencyNanos;
+      if (!inFlight) {
+        inFlight = true;
         sentNanos = clock.nanos();
         long sent = sentNanos;
         var unused =
@@ -66,8 +66,8 @@ final class AlarmWatch {
                 .get()
                 .whenComplete(
                     (done, failed) -> {
-                      cameNanos = clock.nanos() - sent;
-                      onTheWay = false;
+                      lastLatencyNanos = clock.nanos() - sent;
+                      inFlight = false;
                     });
       }
       return took;
@@ -116,7 +116,7 @@ final class AlarmWatch {
       thresholds.onHeap(load.heapLiveBytes(), (double) Runtime.getRuntime().maxMemory());
       thresholds.onCpu(load.cpuPercent());
     }
-    if (data != null && seconds % DISK_EACH_SECONDS == 0) {
+    if (data != null && seconds % DISK_CHECK_SECONDS == 0) {
       disk(data);
     }
     thresholds.onFullNodes(broker.store().nodeProblems());
@@ -178,7 +178,7 @@ final class AlarmWatch {
   }
 
   private void certificates(List<Listener> open) {
-    List<String> subjects = new ArrayList<>(List.of(OF_CLUSTER));
+    List<String> subjects = new ArrayList<>(List.of(CLUSTER_SUBJECT));
     for (Listener listener : open) {
       var certificate = listener.certificate();
       if (certificate != null && !isRenewed(listener.name())) {
@@ -196,7 +196,7 @@ final class AlarmWatch {
     X509Certificate clusterCertificate = control == null ? null : control.certificate();
     if (clusterCertificate != null) {
       thresholds.onCertificate(
-          OF_CLUSTER,
+          CLUSTER_SUBJECT,
           clusterCertificate.getSubjectX500Principal().getName(),
           clusterCertificate.getNotBefore().toInstant(),
           clusterCertificate.getNotAfter().toInstant(),
@@ -217,7 +217,7 @@ final class AlarmWatch {
     alarms.keepOnly(NodeAlarm.LISTENER_DOWN.kind, configured);
     for (String name : configured) {
       boolean down = !serving.contains(name);
-      alarms.see(
+      alarms.report(
           NodeAlarm.LISTENER_DOWN.kind,
           name,
           down,
@@ -234,7 +234,7 @@ final class AlarmWatch {
         NodeAlarm.DIRECTORY_FAILING.kind, sources.stream().map(SourceCounts::name).toList());
     for (SourceCounts source : sources) {
       String problem = source.problem();
-      alarms.see(
+      alarms.report(
           NodeAlarm.DIRECTORY_FAILING.kind,
           source.name(),
           problem != null,
@@ -287,8 +287,8 @@ final class AlarmWatch {
 
   private void stall() {
     for (int i = 0; i < pings.size() - 1; i++) {
-      thresholds.onBlocked("loop-" + i, "an event loop", pings.get(i).lookNanos());
+      thresholds.onBlocked("loop-" + i, "an event loop", pings.get(i).sampleNanos());
     }
-    thresholds.onBlocked("store", "the store thread", pings.getLast().lookNanos());
+    thresholds.onBlocked("store", "the store thread", pings.getLast().sampleNanos());
   }
 }

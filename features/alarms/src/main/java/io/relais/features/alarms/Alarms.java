@@ -78,7 +78,7 @@ final class Alarms {
   /// @param bad whether the value has reached the threshold
   /// @param good whether the value is clearly better than the threshold. Never true if `bad` is
   ///   true
-  void see(
+  void report(
       AlarmKind kind,
       @Nullable String subject,
       boolean bad,
@@ -86,11 +86,11 @@ final class Alarms {
       double value,
       double threshold,
       Supplier<String> message) {
-    see(kind, subject, null, bad, good, value, threshold, message);
+    report(kind, subject, null, bad, good, value, threshold, message);
   }
 
   /// Reports the result of a check, together with the client that contributes most to the problem.
-  synchronized void see(
+  synchronized void report(
       AlarmKind kind,
       @Nullable String subject,
       @Nullable String clientId,
@@ -146,7 +146,7 @@ final class Alarms {
       keepOnly(kind, subjects);
     }
     for (Trouble trouble : troubles) {
-      see(
+      report(
           trouble.kind(),
           trouble.subject(),
           true,
@@ -160,8 +160,8 @@ final class Alarms {
   /// Reports the result of a check that has no numeric value.
   ///
   /// @param problem a description of the problem, or null if there is none
-  void see(AlarmKind kind, @Nullable String subject, @Nullable String problem) {
-    see(kind, subject, problem != null, problem == null, 0, 1, () -> String.valueOf(problem));
+  void report(AlarmKind kind, @Nullable String subject, @Nullable String problem) {
+    report(kind, subject, problem != null, problem == null, 0, 1, () -> String.valueOf(problem));
   }
 
   /// Clears the alarms of this kind whose subject is not in `subjects`.

@@ -185,7 +185,7 @@ public final class AlarmsFeature implements Feature {
         store.leads()
             ? Stream.concat(alarms.active().stream(), remote.active().stream()).toList()
             : List.of();
-    if (notifier.see(active, origins)) {
+    if (notifier.onActiveAlarms(active, origins)) {
       notifications.wake();
     }
   }

@@ -72,7 +72,7 @@ final class ChannelDelivery {
   private final DeliveryMachine machine;
   private final TokenBucket rate;
   private final NavigableMap<Long, Item> numbered = new TreeMap<>();
-  private final AlarmFormatter words;
+  private final AlarmFormatter formatter;
   // a notification in `numbered` was rejected; later sends show whether it or the service is at
   // fault
   private boolean hasRefusal;
@@ -80,7 +80,7 @@ final class ChannelDelivery {
   private int itemsMax = Integer.MAX_VALUE; // the limit for the next message
 
   ChannelDelivery(Clock clock, AlarmFormatter formatter) {
-    this.words = formatter;
+    this.formatter = formatter;
     machine =
         new DeliveryMachine(clock, ChannelDelivery::backoff, PROBE_PAUSE, new SplittableRandom());
     rate = new TokenBucket(clock, BURST, Duration.ofMinutes(1));
@@ -174,7 +174,9 @@ final class ChannelDelivery {
   private String withAge(Waiting sentence, long nowMillis) {
     long age = nowMillis - sentence.millis();
     return sentence.text()
-        + (age < LATE_MILLIS ? "" : " (" + words.ago().formatted(words.time(age / 1_000)) + ")");
+        + (age < LATE_MILLIS
+            ? ""
+            : " (" + formatter.ago().formatted(formatter.time(age / 1_000)) + ")");
   }
 
   /// @return whether the attempt's notifications are finished, which means accepted or permanently

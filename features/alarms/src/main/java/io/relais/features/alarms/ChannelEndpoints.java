@@ -77,7 +77,7 @@ record ChannelEndpoints(
 
   private void delete(Call call) {
     String name = call.path("name");
-    if (notifier.named().contains(name)) {
+    if (notifier.referencedChannels().contains(name)) {
       throw ApiException.conflict(
           "A data rule's alarm uses the channel '" + name + "'; remove it from that alarm first");
     }
@@ -98,7 +98,7 @@ record ChannelEndpoints(
                   Notification.Priority.NORMAL,
                   AlarmFormatter.of(channel).trial(),
                   null));
-      return new Channel.Trial(partial == null ? null : partial.why());
+      return new Channel.Trial(partial == null ? null : partial.reason());
     } catch (IOException e) {
       return new Channel.Trial(e.getMessage());
     }

@@ -17,12 +17,12 @@ final class ClusterWatch {
   private static final int LOSS_SECONDS = 3_600; // a loss is permanent, but its alarm must end
 
   private final Alarms alarms;
-  private final String ownNode;
+  private final String localNode;
   private long seconds;
   private long unappliedSeconds;
 
   ClusterWatch(Alarms alarms, String localNode) {
-    this.ownNode = localNode;
+    this.localNode = localNode;
     this.alarms = alarms;
   }
 
@@ -43,7 +43,7 @@ final class ClusterWatch {
     List<String> gone = cluster.silent().stream().filter(node -> !aside.containsKey(node)).toList();
     alarms.keepOnly(NodeAlarm.NODE_GONE.kind, gone);
     for (String silent : gone) {
-      alarms.see(
+      alarms.report(
           NodeAlarm.NODE_GONE.kind,
           silent,
           "%s is not responding to the other nodes".formatted(silent));
@@ -67,7 +67,7 @@ final class ClusterWatch {
             "the data on %s has diverged from this node's data; if a majority agrees, the node outside"
                 + " that majority stops and copies the majority's data at its next start"));
 
-    alarms.see(
+    alarms.report(
         NodeAlarm.UPGRADE_PENDING.kind,
         null,
         isUpgradePending,
@@ -78,8 +78,8 @@ final class ClusterWatch {
             "all nodes run the new version; when you no longer need to roll back, run `relais ctl"
                 + " cluster finalize` to enable its new features");
 
-    boolean isCutOff = cluster.isCutOff() && !aside.containsKey(ownNode);
-    alarms.see(
+    boolean isCutOff = cluster.isCutOff() && !aside.containsKey(localNode);
+    alarms.report(
         NodeAlarm.NO_QUORUM.kind,
         null,
         isCutOff,
@@ -90,7 +90,7 @@ final class ClusterWatch {
             "this node refuses new clients and changes, and acknowledges nothing that must be stored, because it cannot reach "
                 + cluster.missing());
     String loss = cluster.external() == null ? null : cluster.external().loss();
-    alarms.see(NodeAlarm.LOG_LOST.kind, null, seconds < LOSS_SECONDS ? loss : null);
+    alarms.report(NodeAlarm.LOG_LOST.kind, null, seconds < LOSS_SECONDS ? loss : null);
   }
 
   /// Checks for damaged stores. Also runs on a single node.
@@ -106,10 +106,11 @@ final class ClusterWatch {
               ? NodeProblem.repairAdvice(view.members().size())
               : "the node stops when it reads this file, and backups fail; check the disk, and restore a backup";
       damaged.put(
-          ownNode, "the data of %s is damaged (%s); %s".formatted(ownNode, localDamage, advice));
+          localNode,
+          "the data of %s is damaged (%s); %s".formatted(localNode, localDamage, advice));
     }
     alarms.keepOnly(NodeAlarm.STORE_DAMAGED.kind, damaged.keySet());
-    damaged.forEach((node, message) -> alarms.see(NodeAlarm.STORE_DAMAGED.kind, node, message));
+    damaged.forEach((node, message) -> alarms.report(NodeAlarm.STORE_DAMAGED.kind, node, message));
   }
 
   /// @param rejectionReason why this node cannot apply the settings made through the API, or null
@@ -117,7 +118,7 @@ final class ClusterWatch {
   /// @param unapplied describes this node's configured limits that are not in effect in the
   ///   cluster, or null if there are none
   void checkConfiguration(@Nullable String rejectionReason, @Nullable String unapplied) {
-    alarms.see(
+    alarms.report(
         NodeAlarm.CONFIGURATION_DIFFERS.kind,
         null,
         rejectionReason != null,
@@ -130,7 +131,7 @@ final class ClusterWatch {
     // A change takes a moment to reach all nodes, which is no reason for an alarm.
 
     unappliedSeconds = unapplied == null ? 0 : unappliedSeconds + 1;
-    alarms.see(
+    alarms.report(
         NodeAlarm.CONFIGURATION_DIFFERS.kind,
         "limits",
         unappliedSeconds > QUIET_SECONDS,
@@ -161,7 +162,7 @@ final class ClusterWatch {
   private void nodes(AlarmKind name, ClusterView cluster, Map<String, String> messages) {
     alarms.keepOnly(name, List.copyOf(cluster.addresses().keySet()));
     for (String node : cluster.addresses().keySet()) {
-      alarms.see(name, node, messages.get(node));
+      alarms.report(name, node, messages.get(node));
     }
   }
 }

@@ -40,7 +40,7 @@ final class FeatureWatch {
   Map<String, Trouble.Origin> check(List<AlarmSource> sources) {
     Map<String, Trouble.Origin> origins = new HashMap<>();
     for (AlarmSource source : sources) {
-      List<Trouble> troubles = ask(source);
+      List<Trouble> troubles = poll(source);
       alarms.replace(source.kinds(), troubles);
       for (Trouble trouble : troubles) {
         if (trouble.origin() != null && trouble.subject() != null) {
@@ -57,7 +57,7 @@ final class FeatureWatch {
     return leftOut.get();
   }
 
-  private List<Trouble> ask(AlarmSource source) {
+  private List<Trouble> poll(AlarmSource source) {
     try {
       List<Trouble> all = source.troubles().get();
       leftOut.addAndGet(all.size() > TROUBLES_MAX ? 1 : 0);

@@ -21,5 +21,5 @@ record Notification(String title, Priority priority, String text, @Nullable Stri
   /// A mail server's response when it has accepted a message for only some of the addresses.
   ///
   /// @param later the addresses that failed temporarily and can be retried
-  record Partial(String why, List<String> refused, List<String> later) {}
+  record Partial(String reason, List<String> refused, List<String> later) {}
 }

@@ -11,7 +11,7 @@ final class NotificationException extends IOException {
 
   private static final Duration PAUSE_MAX = Duration.ofHours(1);
 
-  private final Answer.Failure answer;
+  private final Answer.Failure response;
 
   /// Whether the service may ban an IP address that gets this response repeatedly.
   final boolean risksBan;
@@ -21,9 +21,9 @@ final class NotificationException extends IOException {
   }
 
   private NotificationException(Answer.Failure response, boolean risksBan) {
-    super(response.why());
+    super(response.reason());
     this.risksBan = risksBan;
-    this.answer = response;
+    this.response = response;
   }
 
   /// @param retryAfter the delay that the service has requested, if positive
@@ -53,6 +53,6 @@ final class NotificationException extends IOException {
   }
 
   Answer.Failure answer() {
-    return answer;
+    return response;
   }
 }

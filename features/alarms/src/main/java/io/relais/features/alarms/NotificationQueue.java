@@ -276,7 +276,7 @@ final class NotificationQueue {
     try {
       Notification.Partial partial = sender.send(channel, attempt.message());
       line.warnings = 0;
-      line.refusal = partial == null || partial.refused().isEmpty() ? null : partial.why();
+      line.refusal = partial == null || partial.refused().isEmpty() ? null : partial.reason();
       if (partial != null) {
         attempt.items().forEach(item -> onPartial(item, partial));
       }
@@ -295,7 +295,7 @@ final class NotificationQueue {
   private void onPartial(Item item, Notification.Partial partial) {
     Waiting sent = item.sentence();
     if (!partial.refused().isEmpty() || !store.hasFormat(FOURTH)) {
-      onDropped(sent, "other recipients received it, but " + partial.why());
+      onDropped(sent, "other recipients received it, but " + partial.reason());
     }
     try {
       for (String address : store.hasFormat(FOURTH) ? partial.later() : List.<String>of()) {
@@ -304,7 +304,8 @@ final class NotificationQueue {
             new Waiting(sent.channel, sent.text, sent.millis, sent.title, sent.priority, address));
       }
     } catch (ApiException e) {
-      onDropped(sent, partial.why() + ", and the notification cannot be queued: " + e.getMessage());
+      onDropped(
+          sent, partial.reason() + ", and the notification cannot be queued: " + e.getMessage());
     }
   }
 

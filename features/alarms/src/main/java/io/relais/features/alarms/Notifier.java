@@ -39,7 +39,7 @@ final class Notifier implements Worker.Task {
   /// A series that has been neither in alarm nor normal for this long is assumed to be deleted.
   private static final long FORGOTTEN_MILLIS = TimeUnit.DAYS.toMillis(1);
 
-  private static final Set<String> ON_VALUES =
+  private static final Set<String> VALUE_ALARMS =
       Set.of(ValueConditions.OUT_OF_RANGE.name(), ValueConditions.MISSING.name());
 
   private record Active(Alarm alarm, Trouble.@Nullable Origin origin) {}
@@ -56,7 +56,7 @@ final class Notifier implements Worker.Task {
   /// not missed.
   private final Map<String, Active> unseen = new ConcurrentHashMap<>();
 
-  private final AlarmFlapDetector returns = new AlarmFlapDetector();
+  private final AlarmFlapDetector flapDetector = new AlarmFlapDetector();
   private final Map<String, Long> absentSince = new HashMap<>();
 
   private volatile Set<String> activeKeys = Set.of();
@@ -79,10 +79,10 @@ final class Notifier implements Worker.Task {
   /// @param origins the origins of the value alarms, keyed by subject. An alarm raised by an
   ///   earlier leader has no origin
   /// @return whether a [#step] is needed
-  boolean see(List<Alarm> active, Map<String, Trouble.Origin> origins) {
+  boolean onActiveAlarms(List<Alarm> active, Map<String, Trouble.Origin> origins) {
     activeKeys = active.stream().map(Incidents::key).collect(Collectors.toSet());
     for (Alarm alarm : active) {
-      boolean isValueAlarm = ON_VALUES.contains(alarm.name());
+      boolean isValueAlarm = VALUE_ALARMS.contains(alarm.name());
       Trouble.Origin origin = isValueAlarm ? origins.get(alarm.subject()) : null;
       if ((origin != null || !isValueAlarm) && unseen.size() < Alarms.SUBJECTS_MAX) {
         unseen.put(Incidents.key(alarm), new Active(alarm, origin));
@@ -97,7 +97,7 @@ final class Notifier implements Worker.Task {
   }
 
   /// Returns the channel names that the alarms of data rules refer to.
-  Set<String> named() {
+  Set<String> referencedChannels() {
     return conditions.stream()
         .flatMap(source -> source.channels().stream())
         .collect(Collectors.toSet());
@@ -134,7 +134,7 @@ final class Notifier implements Worker.Task {
             unseen.remove(key, active);
           });
     } finally {
-      queue.send(all, named());
+      queue.send(all, referencedChannels());
     }
   }
 
@@ -167,7 +167,7 @@ final class Notifier implements Worker.Task {
   private String sentence(String key, Alarm alarm, Notice notice, AlarmFormatter formatter) {
     String finding =
         notice.watch == null ? alarm.message() : formatter.finding(alarm, notice.watch);
-    boolean isReturning = returns.pause(key, store.logTimeMillis()).isPositive();
+    boolean isReturning = flapDetector.pause(key, store.logTimeMillis()).isPositive();
     return notice.title + ": " + finding + (isReturning ? " (" + formatter.returning() + ")" : "");
   }
 
@@ -207,7 +207,7 @@ final class Notifier implements Worker.Task {
             ? absent > SETTLED_MILLIS
             : conditions.stream().anyMatch(source -> source.isNormal(origin));
     if (isNormal && incidents.mutedUntil(key) == null) {
-      Duration pause = returns.pause(key, store.logTimeMillis());
+      Duration pause = flapDetector.pause(key, store.logTimeMillis());
       for (String channel : incident.told()) {
         queue.addEnd(
             channel,
@@ -216,7 +216,7 @@ final class Notifier implements Worker.Task {
             incident.title() + ": " + AlarmFormatter.of(all.get(channel)).normal(),
             pause);
       }
-      returns.onEnded(key, store.logTimeMillis());
+      flapDetector.onEnded(key, store.logTimeMillis());
     }
     if (isNormal || absent > FORGOTTEN_MILLIS || (origin != null && find(origin).isEmpty())) {
       incidents.end(key);

@@ -22,7 +22,7 @@ final class PluginWatch {
 
   private final RunningPlugins plugins;
   private final Alarms alarms;
-  private final String own;
+  private final String localPlugins;
   private final NodeRpc.Question<Boolean, String> installed;
   private volatile @Nullable String difference;
   private long seconds;
@@ -30,12 +30,12 @@ final class PluginWatch {
   PluginWatch(RunningPlugins plugins, NodeRpc nodes, Alarms alarms) {
     this.plugins = plugins;
     this.alarms = alarms;
-    this.own =
+    this.localPlugins =
         plugins.plugins().all().stream()
             .filter(plugin -> !plugin.isBuiltIn())
             .map(PluginWatch::describe)
             .collect(Collectors.joining(", "));
-    this.installed = nodes.define("plugins", Boolean.class, String.class, unused -> own);
+    this.installed = nodes.define("plugins", Boolean.class, String.class, unused -> localPlugins);
   }
 
   void measure(Meters all) {
@@ -57,25 +57,25 @@ final class PluginWatch {
       LastError last = guard.lastError();
       String problem =
           last != null && last.at().plus(FAILURE_SHOWN).isAfter(now) ? last.message() : null;
-      alarms.see(NodeAlarm.PLUGIN_FAILING.kind, guard.name(), problem);
+      alarms.report(NodeAlarm.PLUGIN_FAILING.kind, guard.name(), problem);
     }
     // A node without plugins need not query the others, because a node that has plugins raises the
     // alarm.
-    if (!own.isEmpty() && seconds++ % SECONDS_BETWEEN_COMPARISONS == 0) {
+    if (!localPlugins.isEmpty() && seconds++ % SECONDS_BETWEEN_COMPARISONS == 0) {
       Threads.light().name("relais-plugin-comparison").start(this::compare);
     }
-    alarms.see(NodeAlarm.CONFIGURATION_DIFFERS.kind, "plugins", difference);
+    alarms.report(NodeAlarm.CONFIGURATION_DIFFERS.kind, "plugins", difference);
   }
 
   private void compare() {
     difference =
         installed.askOthers(true, NodeRpc.LONG_TIMEOUT).byNode().entrySet().stream()
-            .filter(other -> !other.getValue().equals(own))
+            .filter(other -> !other.getValue().equals(localPlugins))
             .map(
                 other ->
                     "this node has the plugins %s, but %s has %s; install the same jars on all nodes"
                         .formatted(
-                            own,
+                            localPlugins,
                             other.getKey(),
                             other.getValue().isEmpty() ? "none" : other.getValue()))
             .findFirst()

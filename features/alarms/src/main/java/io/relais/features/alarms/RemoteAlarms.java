@@ -26,7 +26,7 @@ final class RemoteAlarms {
   private static final NodeAnswers<Active> NONE =
       new NodeAnswers<>(new TreeMap<>(), new TreeMap<>(), null);
 
-  private final String ownNode;
+  private final String localNode;
   private final Supplier<List<Alarm>> stored;
   private final Function<Set<String>, NodeAnswers<Active>> request;
   private volatile NodeAnswers<Active> responses = NONE;
@@ -37,7 +37,7 @@ final class RemoteAlarms {
       String localNode,
       Supplier<List<Alarm>> stored,
       Function<Set<String>, NodeAnswers<Active>> request) {
-    this.ownNode = localNode;
+    this.localNode = localNode;
     this.stored = stored;
     this.request = request;
   }
@@ -47,7 +47,7 @@ final class RemoteAlarms {
     problems.stream()
         .filter(problem -> problem.kind() == NodeProblem.Kind.STEPPED_ASIDE)
         .forEach(problem -> nodes.add(problem.node()));
-    if (nodes.remove(ownNode)) {
+    if (nodes.remove(localNode)) {
       nodes.addAll(otherNodes);
     }
     // Keep querying a node that has rejoined until its alarms are stored. Otherwise they would seem

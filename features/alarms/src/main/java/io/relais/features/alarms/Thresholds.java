@@ -90,7 +90,7 @@ final class Thresholds {
       double value,
       double threshold,
       Supplier<String> message) {
-    alarms.see(
+    alarms.report(
         name, subject, value >= threshold, value < threshold * CLEAR, value, threshold, message);
   }
 
@@ -127,7 +127,7 @@ final class Thresholds {
     for (NodeProblem problem : problems) {
       if (problem.kind() == NodeProblem.Kind.FULL && limits.diskFreeBytes() > 0) {
         subjects.add(problem.node());
-        alarms.see(NodeAlarm.DISK_NEARLY_FULL.kind, problem.node(), problem.message());
+        alarms.report(NodeAlarm.DISK_NEARLY_FULL.kind, problem.node(), problem.message());
       }
     }
     alarms.keepOnly(NodeAlarm.DISK_NEARLY_FULL.kind, subjects);
@@ -145,7 +145,7 @@ final class Thresholds {
     if (limits.diskFreeBytes() == 0) {
       return;
     }
-    alarms.see(
+    alarms.report(
         NodeAlarm.DISK_NEARLY_FULL.kind,
         null,
         bad,
@@ -194,7 +194,7 @@ final class Thresholds {
     Duration left = Duration.between(clock.instant(), at);
     boolean isEarly = from.isAfter(clock.instant());
     boolean bad = isEarly || left.compareTo(limits.certificate()) < 0;
-    alarms.see(
+    alarms.report(
         NodeAlarm.CERTIFICATE_EXPIRES.kind,
         subject,
         bad,
@@ -211,7 +211,7 @@ final class Thresholds {
 
   void onControlCharacters(@Nullable ControlCharacterUse last, long logTimeMillis) {
     boolean isRecent = last != null && logTimeMillis - last.millis() < CONTROL_CHARACTERS_MILLIS;
-    alarms.see(
+    alarms.report(
         NodeAlarm.CONTROL_CHARACTERS.kind,
         null,
         last == null ? null : last.clientId(),
@@ -287,7 +287,7 @@ final class Thresholds {
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
                 .orElse(null);
-    alarms.see(
+    alarms.report(
         name,
         null,
         cause == null ? null : cause.clientId,

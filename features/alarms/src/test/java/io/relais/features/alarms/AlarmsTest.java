@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class AlarmsTest {
   private static final AlarmKind DROPS = NodeAlarm.MESSAGES_DROPPED.kind;
 
-  private final List<String> told = new ArrayList<>();
+  private final List<String> events = new ArrayList<>();
   private final long[] now = {1_000};
   private final Alarms alarms =
       new Alarms(
@@ -28,24 +28,24 @@ class AlarmsTest {
           new Alarms.Listener() {
             @Override
             public void raised(Alarm alarm) {
-              told.add("raised " + alarm.subject() + " at " + alarm.value());
+              events.add("raised " + alarm.subject() + " at " + alarm.value());
             }
 
             @Override
             public void cleared(Alarm alarm) {
-              told.add("cleared " + alarm.subject() + " at " + alarm.clearedAt());
+              events.add("cleared " + alarm.subject() + " at " + alarm.clearedAt());
             }
           });
 
   private void see(String subject, double value, int times) {
     for (int i = 0; i < times; i++) {
       now[0] += 1_000;
-      alarms.see(DROPS, subject, value >= 10, value < 9, value, 10, () -> "it drops");
+      alarms.report(DROPS, subject, value >= 10, value < 9, value, 10, () -> "it drops");
     }
   }
 
   @Test
-  void a_feature_that_throws_keeps_its_alarms_and_the_others_get_theirs() {
+  void a_feature_that_throws_keeps_its_alarms_and_other_features_are_still_checked() {
     var first = AlarmKind.critical("first");
     var second = AlarmKind.critical("second");
     var results = new ArrayDeque<>(List.of(List.of(new Trouble(first, "a", "it fails"))));
@@ -64,16 +64,16 @@ class AlarmsTest {
   }
 
   @Test
-  void an_alarm_is_raised_only_when_it_was_bad_for_as_long_as_it_takes() {
+  void an_alarm_is_raised_only_after_enough_consecutive_bad_checks() {
     see("a", 20, DROPS.raiseAfter() - 1);
     see("a", 9.5, 1);
     see("a", 20, DROPS.raiseAfter() - 1);
-    List<String> before = List.copyOf(told);
+    List<String> before = List.copyOf(events);
 
     see("a", 30, 1);
 
     assertThat(before).isEmpty();
-    assertThat(told).containsExactly("raised a at 30.0");
+    assertThat(events).containsExactly("raised a at 30.0");
     assertThat(alarms.active(DROPS)).isEqualTo(1);
     assertThat(alarms.active())
         .singleElement()
@@ -87,23 +87,23 @@ class AlarmsTest {
   }
 
   @Test
-  void an_alarm_is_cleared_once_it_was_good_long_enough_and_not_by_what_is_between() {
+  void an_alarm_is_cleared_after_enough_good_checks_but_not_by_borderline_values() {
     see("a", 20, DROPS.raiseAfter());
 
     see("a", 9.5, 100);
     see("a", 1, DROPS.clearAfter() - 1);
     see("a", 10, 1);
     see("a", 1, DROPS.clearAfter() - 1);
-    List<String> before = List.copyOf(told);
+    List<String> before = List.copyOf(events);
     see("a", 1, 1);
 
     assertThat(before).hasSize(1);
-    assertThat(told).hasSize(2).last().asString().startsWith("cleared a at 1970-");
+    assertThat(events).hasSize(2).last().asString().startsWith("cleared a at 1970-");
     assertThat(alarms.active()).isEmpty();
   }
 
   @Test
-  void alarms_of_several_subjects_stand_beside_each_other_and_go_with_them() {
+  void each_subject_has_its_own_alarm_which_is_cleared_when_the_subject_disappears() {
     see("a", 20, DROPS.raiseAfter());
     see("b", 20, DROPS.raiseAfter());
     int both = alarms.active(DROPS);
@@ -112,20 +112,20 @@ class AlarmsTest {
 
     assertThat(both).isEqualTo(2);
     assertThat(alarms.active()).extracting(Alarm::subject).containsExactly("b");
-    assertThat(told).hasSize(3).last().asString().startsWith("cleared a");
+    assertThat(events).hasSize(3).last().asString().startsWith("cleared a");
   }
 
   @Test
-  void an_active_alarm_says_what_is_true_now() {
+  void an_active_alarm_shows_the_latest_value_and_message() {
     see("a", 20, DROPS.raiseAfter());
-    alarms.see(DROPS, "a", "pump", true, false, 50, 10, () -> "worse");
+    alarms.report(DROPS, "a", "pump", true, false, 50, 10, () -> "worse");
     assertThat(alarms.active().getFirst())
         .extracting(Alarm::value, Alarm::clientId, Alarm::message)
         .containsExactly(50.0, "pump", "worse");
 
     see("a", 1, 1);
     assertThat(alarms.active().getFirst().message()).startsWith("back to normal");
-    assertThat(told).containsExactly("raised a at 20.0");
+    assertThat(events).containsExactly("raised a at 20.0");
   }
 
   @Test
@@ -145,7 +145,7 @@ class AlarmsTest {
   }
 
   @Test
-  void a_flood_on_all_conditions_of_all_rules_leaves_room_for_the_node() {
+  void a_flood_of_alarms_from_all_rule_conditions_leaves_room_for_node_alarms() {
     AlarmKind kind = ValueConditions.OUT_OF_RANGE;
     List<Trouble> flood =
         IntStream.range(0, 4_400).mapToObj(i -> new Trouble(kind, "s" + i, "warm")).toList();

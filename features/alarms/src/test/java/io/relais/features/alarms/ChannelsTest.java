@@ -48,7 +48,8 @@ class ChannelsTest {
     "MQTT, , $SYS/a, to",
     "MQTT, , a/#, to"
   })
-  void the_wrong_field_is_named(Channel.Kind type, String url, String to, String field) {
+  void a_validation_error_names_the_invalid_field(
+      Channel.Kind type, String url, String to, String field) {
     assertThatThrownBy(() -> completed(type, url, to, null))
         .isInstanceOfSatisfying(
             ApiException.class,

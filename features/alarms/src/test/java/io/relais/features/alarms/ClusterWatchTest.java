@@ -34,7 +34,8 @@ class ClusterWatchTest implements Alarms.Listener {
 
   private List<NodeProblem> problems = List.of();
 
-  private void pass(int seconds, @Nullable String leader, Set<String> silent, Set<String> slow) {
+  private void runChecks(
+      int seconds, @Nullable String leader, Set<String> silent, Set<String> slow) {
     for (int i = 0; i < seconds; i++) {
       watch.checkNodes(
           new ClusterView(leader, nodes.keySet(), silent, nodes, 0, 0, null, slow, Set.of()),
@@ -45,41 +46,41 @@ class ClusterWatchTest implements Alarms.Listener {
   }
 
   @Test
-  void an_election_is_no_alarm_but_five_seconds_without_a_leader_are() {
-    pass(4, null, Set.of(), Set.of());
-    pass(1, "n2", Set.of(), Set.of());
+  void an_election_raises_no_alarm_but_five_seconds_without_a_leader_do() {
+    runChecks(4, null, Set.of(), Set.of());
+    runChecks(1, "n2", Set.of(), Set.of());
     assertThat(events).isEmpty();
-    pass(5, null, Set.of(), Set.of());
-    pass(3, "n1", Set.of(), Set.of());
+    runChecks(5, null, Set.of(), Set.of());
+    runChecks(3, "n1", Set.of(), Set.of());
     assertThat(events).containsExactly("+no-quorum", "-no-quorum");
   }
 
   @Test
-  void a_node_is_gone_as_long_as_it_is_silent() {
-    pass(9, "n1", Set.of("n2"), Set.of());
-    pass(1, "n1", Set.of(), Set.of());
+  void the_node_gone_alarm_lasts_as_long_as_the_node_is_silent() {
+    runChecks(9, "n1", Set.of("n2"), Set.of());
+    runChecks(1, "n1", Set.of(), Set.of());
     assertThat(events).containsExactly("+node-gone", "-node-gone");
   }
 
   @Test
-  void the_alarm_of_a_slow_node_outlasts_a_good_moment_but_not_its_removal() {
-    pass(1, "n1", Set.of(), Set.of("n2"));
-    pass(5, "n1", Set.of(), Set.of());
+  void a_slow_node_alarm_survives_a_brief_recovery_but_not_the_removal_of_the_node() {
+    runChecks(1, "n1", Set.of(), Set.of("n2"));
+    runChecks(5, "n1", Set.of(), Set.of());
     assertThat(events).containsExactly("+node-slow");
     nodes.remove("n2");
-    pass(1, "n1", Set.of(), Set.of());
+    runChecks(1, "n1", Set.of(), Set.of());
     assertThat(events).endsWith("-node-slow");
   }
 
   @Test
   void a_node_that_has_stepped_aside_is_neither_gone_nor_without_a_quorum() {
     problems = List.of(new NodeProblem(NodeProblem.Kind.STEPPED_ASIDE, "n1", "its disk is full"));
-    pass(20, null, Set.of("n1"), Set.of());
+    runChecks(20, null, Set.of("n1"), Set.of());
     assertThat(events).containsExactly("+node-stepped-aside");
   }
 
   @Test
-  void damage_to_the_own_store_is_one_alarm() {
+  void damage_to_the_local_store_raises_a_single_alarm() {
     problems = List.of(new NodeProblem(NodeProblem.Kind.DAMAGED, "n1", "it is damaged"));
     watch.checkStores("9.sst", problems, view(nodes.keySet()));
     watch.checkStores(null, List.of(), view(nodes.keySet()));

@@ -20,7 +20,7 @@ class LimitWatchTest {
   }
 
   @Test
-  void one_loss_names_its_key_for_five_minutes() {
+  void a_single_drop_reports_the_setting_of_its_limit_for_five_minutes() {
     assertThat(after(1, 0)).isEmpty();
     assertThat(after(1, 1)).map(Trouble::subject).containsExactly("limits.queue-messages");
     assertThat(after(299, 1)).hasSize(1);

@@ -13,7 +13,7 @@ import org.eclipse.angus.mail.smtp.SMTPSendFailedException;
 import org.junit.jupiter.api.Test;
 
 class MailTest {
-  private static Answer answer(MessagingException failure) {
+  private static Answer classify(MessagingException failure) {
     return ((NotificationException) Mail.failure(failure, "why")).answer();
   }
 
@@ -32,24 +32,24 @@ class MailTest {
   }
 
   @Test
-  void only_permanent_replies_refuse_a_text() {
-    assertThat(answer(afterText(554))).isInstanceOf(Answer.Refused.class);
-    assertThat(answer(afterText(451))).isInstanceOf(Answer.NotNow.class);
-    assertThat(answer(afterAddresses(550, 553))).isInstanceOf(Answer.Refused.class);
-    assertThat(answer(afterAddresses(550, 450))).isInstanceOf(Answer.NotNow.class);
+  void only_permanent_smtp_errors_count_as_refusals() {
+    assertThat(classify(afterText(554))).isInstanceOf(Answer.Refused.class);
+    assertThat(classify(afterText(451))).isInstanceOf(Answer.NotNow.class);
+    assertThat(classify(afterAddresses(550, 553))).isInstanceOf(Answer.Refused.class);
+    assertThat(classify(afterAddresses(550, 450))).isInstanceOf(Answer.NotNow.class);
   }
 
   @Test
   void a_wrong_or_missing_login_differs_from_one_that_cannot_be_checked() {
-    assertThat(answer(new AuthenticationFailedException("535 no")))
+    assertThat(classify(new AuthenticationFailedException("535 no")))
         .isInstanceOf(Answer.Unauthorized.class);
-    assertThat(answer(afterText(530))).isInstanceOf(Answer.Unauthorized.class);
-    assertThat(answer(new AuthenticationFailedException("454 later")))
+    assertThat(classify(afterText(530))).isInstanceOf(Answer.Unauthorized.class);
+    assertThat(classify(new AuthenticationFailedException("454 later")))
         .isInstanceOf(Answer.NotNow.class);
   }
 
   @Test
-  void a_number_in_an_error_of_the_network_is_no_reply() {
+  void a_number_in_a_network_error_is_not_taken_for_an_smtp_reply_code() {
     var failure =
         new MessagingException("Cannot connect to port 587", new SocketTimeoutException());
 

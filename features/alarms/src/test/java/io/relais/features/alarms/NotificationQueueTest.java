@@ -53,7 +53,7 @@ class NotificationQueueTest {
     }
   }
 
-  private void pass(int seconds) {
+  private void runFor(int seconds) {
     for (int i = 0; i < seconds; i++) {
       step(Duration.ofSeconds(1));
     }
@@ -66,14 +66,14 @@ class NotificationQueueTest {
   }
 
   @Test
-  void a_refused_text_is_repeated_seldom_and_dropped_when_a_later_one_is_taken() {
+  void a_refused_text_is_retried_rarely_and_dropped_when_a_later_text_is_accepted() {
     add("spam");
-    pass(3_600);
+    runFor(3_600);
     assertThat(attempts).hasSizeBetween(2, 8);
     assertThat(queue.problems()).containsEntry("phone", "554 rejected");
 
     add("freezer");
-    pass(15);
+    runFor(15);
 
     assertThat(arrived).containsExactly("freezer");
     assertThat(queue.isIdle()).isTrue();
@@ -82,19 +82,19 @@ class NotificationQueueTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 9, 20})
-  void a_refused_text_takes_none_of_the_same_message_with_it(int position) {
+  void a_refused_text_does_not_cause_other_texts_in_its_message_to_be_dropped(int position) {
     List<String> good = IntStream.range(0, 20).mapToObj(i -> "alarm " + i).toList();
     List<String> all = new ArrayList<>(good);
     all.add(position, "spam");
     all.forEach(this::add);
 
-    pass(600);
+    runFor(600);
 
     assertThat(arrived).isEqualTo(good);
   }
 
   @Test
-  void what_only_some_addresses_get_is_counted() {
+  void a_text_that_reaches_only_some_addresses_counts_as_dropped() {
     queue =
         new NotificationQueue(
             store,
@@ -103,7 +103,7 @@ class NotificationQueueTest {
             Runnable::run);
     add("a", "b");
 
-    pass(2);
+    runFor(2);
 
     assertThat(store.texts("notifications")).isEmpty();
     assertThat(queue.problems()).containsEntry("phone", "bob is refused");
@@ -114,10 +114,10 @@ class NotificationQueueTest {
   void a_channel_that_refuses_everything_loses_nothing() {
     failure = NotificationException.ofHttp(403, Duration.ZERO, "forbidden");
     add("a", "b", "c");
-    pass(3_600);
+    runFor(3_600);
 
     failure = null;
-    pass(3_610);
+    runFor(3_610);
 
     assertThat(arrived).containsExactly("a", "b", "c");
   }
@@ -128,7 +128,7 @@ class NotificationQueueTest {
 
     for (int minute = 0; minute < 60; minute++) {
       add("swings");
-      pass(60);
+      runFor(60);
     }
 
     assertThat(attempts).hasSizeBetween(3, 4);
@@ -136,14 +136,15 @@ class NotificationQueueTest {
 
   @ParameterizedTest
   @CsvSource({"429, 300, 300", "503, 120, 120", "429, 0, 60", "429, 999999999, 3600"})
-  void a_service_gets_the_pause_that_it_asks_for(int status, long retryAfterSeconds, int seconds) {
+  void the_retry_waits_for_the_pause_that_the_service_requests(
+      int status, long retryAfterSeconds, int seconds) {
     failure = NotificationException.ofHttp(status, Duration.ofSeconds(retryAfterSeconds), "later");
     add("freezer");
-    pass(seconds);
+    runFor(seconds);
     assertThat(attempts).hasSize(1);
 
     failure = null;
-    pass(1);
+    runFor(1);
 
     assertThat(arrived).containsExactly("freezer");
   }
@@ -158,7 +159,7 @@ class NotificationQueueTest {
     add("freezer");
     queue.send(Map.of("phone", wrong), Set.of());
 
-    pass(1);
+    runFor(1);
     tasks.forEach(Runnable::run);
 
     assertThat(tasks).hasSize(2);
@@ -192,13 +193,13 @@ class NotificationQueueTest {
       step(Duration.ofMinutes(1));
     }
     failure = null;
-    pass(2 * 3_600);
+    runFor(2 * 3_600);
 
     assertThat(arrived).isEqualTo(good);
   }
 
   @Test
-  void an_address_that_is_greylisted_gets_it_later_and_holds_up_nobody() {
+  void a_greylisted_address_gets_the_message_later_without_delaying_other_addresses() {
     List<String> others = new ArrayList<>();
     queue =
         new NotificationQueue(
@@ -214,14 +215,14 @@ class NotificationQueueTest {
             Runnable::run);
     failure = NotificationException.ofSmtp(451, false, "greylisted");
     add("first");
-    pass(5);
+    runFor(5);
     add("second");
-    pass(5);
+    runFor(5);
     assertThat(queue.problems()).containsEntry("phone", "greylisted");
     assertThat(others).hasSize(2);
 
     failure = null;
-    pass(60);
+    runFor(60);
 
     assertThat(arrived).containsExactly("first", "second").isEqualTo(others);
     assertThat(queue.dropped()).isZero();
@@ -229,20 +230,20 @@ class NotificationQueueTest {
 
   @ParameterizedTest
   @ValueSource(ints = {403, 429})
-  void a_service_that_may_ban_is_asked_seldom(int status) {
+  void a_service_that_may_ban_clients_is_retried_rarely(int status) {
     failure = NotificationException.ofHttp(status, Duration.ZERO, "forbidden");
     IntStream.range(0, 12).forEach(i -> add("alarm " + i));
 
-    pass(3_600);
+    runFor(3_600);
 
     assertThat(attempts).hasSizeBetween(5, 10);
   }
 
   @Test
-  void a_message_has_its_alarms_before_the_ends() {
+  void a_message_lists_new_alarms_before_back_to_normal_notices() {
     queue.addEnd("phone", "a", "title", "back to normal", Duration.ZERO);
     add("freezer");
-    pass(1);
+    runFor(1);
 
     assertThat(arrived).containsExactly("freezer", "back to normal");
   }

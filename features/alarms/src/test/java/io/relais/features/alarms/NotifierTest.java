@@ -33,16 +33,16 @@ class NotifierTest implements ValueConditions {
       new Trouble.Origin("freezer", "Too warm", new TreeMap<>());
   private static final Alarm WARM = alarm("value-out-of-range", "freezer");
   private static final Alarm DISK = alarm("disk-nearly-full", null);
-  private static final String TOLD = "phone: Too warm: -4 °C for 5 minutes";
-  private static final String ENDED = "phone: Too warm: back to normal";
+  private static final String ALARM_TEXT = "phone: Too warm: -4 °C for 5 minutes";
+  private static final String NORMAL_TEXT = "phone: Too warm: back to normal";
 
   private final MemoryDocuments store = new MemoryDocuments();
   private final Channels channels = new Channels(store, store.secrets());
   private final Incidents incidents = new Incidents(store, store.clock);
   private final List<String> sent = new ArrayList<>();
-  private final List<String> heads = new ArrayList<>();
+  private final List<String> headings = new ArrayList<>();
   private final Set<String> down = new HashSet<>();
-  private List<String> named = List.of("phone");
+  private List<String> conditionChannels = List.of("phone");
   private boolean isNormal;
   private boolean isDeleted;
   private int attempts;
@@ -79,7 +79,7 @@ class NotifierTest implements ValueConditions {
       throw new IOException("503");
     }
     sent.add(channel.name() + ": " + message.text());
-    heads.add(message.priority() + " " + message.title());
+    headings.add(message.priority() + " " + message.title());
     return null;
   }
 
@@ -88,7 +88,7 @@ class NotifierTest implements ValueConditions {
     var series = new StoredField("freezer", "value", StoredField.tagsOf(Map.of()));
     return isDeleted
         ? null
-        : new Condition(named, new Alarm.Watch("Too warm", series, "°C", false, 300));
+        : new Condition(conditionChannels, new Alarm.Watch("Too warm", series, "°C", false, 300));
   }
 
   @Override
@@ -98,7 +98,7 @@ class NotifierTest implements ValueConditions {
 
   @Override
   public Set<String> channels() {
-    return Set.copyOf(named);
+    return Set.copyOf(conditionChannels);
   }
 
   @BeforeEach
@@ -113,173 +113,175 @@ class NotifierTest implements ValueConditions {
         new Channel(name, Channel.Kind.MQTT, "", topic, null, "", "", false, nodeAlarms, null));
   }
 
-  private void pass(int seconds, Alarm... active) {
+  private void runFor(int seconds, Alarm... active) {
     for (int i = 0; i < seconds; i++) {
       store.clock.advance(Duration.ofSeconds(1));
-      if (notifier.see(List.of(active), Map.of("freezer", FREEZER))) {
+      if (notifier.onActiveAlarms(List.of(active), Map.of("freezer", FREEZER))) {
         notifier.step();
       }
     }
   }
 
   @Test
-  void an_alarm_is_told_once_and_its_end_only_when_the_value_is_known_to_be_normal() {
-    pass(10, WARM);
-    pass(600);
-    assertThat(sent).containsExactly(TOLD);
+  void an_alarm_is_sent_once_and_its_end_only_when_the_value_is_known_to_be_normal() {
+    runFor(10, WARM);
+    runFor(600);
+    assertThat(sent).containsExactly(ALARM_TEXT);
     isNormal = true;
-    pass(3);
-    assertThat(sent).containsExactly(TOLD, ENDED);
-    assertThat(notifier.see(List.of(), Map.of())).as("work when idle").isFalse();
+    runFor(3);
+    assertThat(sent).containsExactly(ALARM_TEXT, NORMAL_TEXT);
+    assertThat(notifier.onActiveAlarms(List.of(), Map.of())).as("work when idle").isFalse();
   }
 
   @Test
-  void an_alarm_between_two_steps_is_told() {
-    notifier.see(List.of(WARM), Map.of("freezer", FREEZER));
-    pass(1);
-    assertThat(sent).containsExactly(TOLD);
+  void an_alarm_that_lasts_only_between_two_steps_is_sent() {
+    notifier.onActiveAlarms(List.of(WARM), Map.of("freezer", FREEZER));
+    runFor(1);
+    assertThat(sent).containsExactly(ALARM_TEXT);
   }
 
   @Test
   void an_alarm_about_the_node_ends_after_a_minute_without_it() {
-    pass(2, DISK);
-    pass(59);
-    pass(1, DISK);
-    pass(59);
+    runFor(2, DISK);
+    runFor(59);
+    runFor(1, DISK);
+    runFor(59);
     assertThat(sent).containsExactly("ops: Relais on n1, disk nearly full: it is bad");
-    pass(3);
+    runFor(3);
     assertThat(sent).hasSize(2).last().asString().endsWith("back to normal");
   }
 
   @Test
-  void an_alarm_on_a_value_of_an_earlier_leader_is_no_alarm_about_the_node() {
-    pass(3, alarm("value-missing", "cellar"));
+  void a_value_alarm_from_an_earlier_leader_is_not_sent_as_a_node_alarm() {
+    runFor(3, alarm("value-missing", "cellar"));
     assertThat(sent).isEmpty();
   }
 
   @Test
-  void only_a_leader_with_a_majority_tells_and_the_next_one_repeats_nothing() {
+  void only_a_leader_with_a_quorum_notifies_and_the_next_leader_repeats_nothing() {
     store.hasQuorum = false;
-    pass(3, WARM);
+    runFor(3, WARM);
     store.hasQuorum = true;
     store.leads = false;
-    pass(3, WARM);
+    runFor(3, WARM);
     assertThat(sent).isEmpty();
     store.leads = true;
-    pass(3, WARM);
+    runFor(3, WARM);
     notifier = start(store);
-    pass(3, WARM);
-    assertThat(sent).containsExactly(TOLD);
+    runFor(3, WARM);
+    assertThat(sent).containsExactly(ALARM_TEXT);
   }
 
   @Test
-  void a_muted_alarm_is_told_when_the_time_is_over() {
+  void a_muted_alarm_is_sent_when_the_mute_expires() {
     incidents.mute(WARM, Duration.ofMinutes(10));
-    pass(599, WARM);
+    runFor(599, WARM);
     assertThat(sent).isEmpty();
-    pass(1, WARM);
-    assertThat(sent).containsExactly(TOLD);
+    runFor(1, WARM);
+    assertThat(sent).containsExactly(ALARM_TEXT);
   }
 
   @Test
   void an_acknowledgement_ends_with_its_incident() {
-    pass(1, WARM);
+    runFor(1, WARM);
     incidents.acknowledge(WARM, "ann");
     assertThat(incidents.described(WARM).acknowledgedBy()).isEqualTo("ann");
     isNormal = true;
-    pass(1);
+    runFor(1);
     assertThat(incidents.described(WARM).acknowledgedBy()).isNull();
   }
 
   @Test
-  void a_deleted_condition_is_not_called_normal() {
-    pass(2, WARM);
+  void a_deleted_condition_is_not_reported_as_back_to_normal() {
+    runFor(2, WARM);
     isDeleted = true;
-    pass(2);
-    assertThat(sent).containsExactly(TOLD);
+    runFor(2);
+    assertThat(sent).containsExactly(ALARM_TEXT);
     assertThat(incidents.watches()).isEmpty();
   }
 
   @Test
-  void a_channel_that_is_down_is_tried_seldom_and_holds_up_no_other() {
-    named = List.of("phone", "ops");
+  void a_channel_that_is_down_is_retried_rarely_and_delays_no_other_channel() {
+    conditionChannels = List.of("phone", "ops");
     down.add("phone");
-    pass(3_600, WARM);
+    runFor(3_600, WARM);
     assertThat(sent).singleElement().asString().startsWith("ops");
     assertThat(notifier.problems()).isEqualTo(Map.of("phone", "503"));
     assertThat(attempts).isBetween(55, 130);
     down.clear();
-    pass(63, WARM);
-    assertThat(sent).hasSize(2).last().asString().startsWith(TOLD).endsWith(" ago)");
+    runFor(63, WARM);
+    assertThat(sent).hasSize(2).last().asString().startsWith(ALARM_TEXT).endsWith(" ago)");
     assertThat(notifier.problems()).isEmpty();
   }
 
   @Test
   void a_corrected_channel_is_tried_at_once() {
     down.add("phone");
-    pass(200, WARM);
+    runFor(200, WARM);
     down.clear();
     addChannel("phone", "corrected", false);
-    pass(1, WARM);
-    assertThat(sent).containsExactly(TOLD);
+    runFor(1, WARM);
+    assertThat(sent).containsExactly(ALARM_TEXT);
   }
 
   @Test
   void a_missing_channel_is_a_problem_until_it_is_created() {
-    named = List.of("pager");
-    pass(2, WARM);
+    conditionChannels = List.of("pager");
+    runFor(2, WARM);
     assertThat(notifier.problems().get("pager")).contains("does not exist");
     addChannel("pager", "c", false);
-    pass(1, WARM);
-    assertThat(sent).containsExactly(TOLD.replace("phone", "pager"));
+    runFor(1, WARM);
+    assertThat(sent).containsExactly(ALARM_TEXT.replace("phone", "pager"));
   }
 
   @ParameterizedTest
   @CsvSource({"6, 1", "7, 0"})
-  void a_sentence_waits_for_a_week_also_across_a_restart(int days, int messages) {
+  void a_pending_notification_is_kept_for_a_week_even_across_a_restart(int days, int messages) {
     down.add("phone");
-    pass(2, WARM);
+    runFor(2, WARM);
     store.clock.advance(Duration.ofDays(days));
     down.clear();
     notifier = start(store);
-    pass(2, WARM);
+    runFor(2, WARM);
     assertThat(sent).hasSize(messages);
     assertThat(store.texts("notifications")).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {30, 600})
-  void a_value_that_swings_for_hours_sends_few_messages_and_never_a_wrong_last_one(int seconds) {
+  void a_value_that_flaps_for_hours_sends_few_messages_and_the_last_one_is_never_wrong(
+      int seconds) {
     isNormal = true;
     for (int i = 0; i < 7_200 / seconds; i++) {
-      pass(seconds, WARM);
-      assertThat(sent.getLast()).startsWith(TOLD);
-      pass(seconds);
+      runFor(seconds, WARM);
+      assertThat(sent.getLast()).startsWith(ALARM_TEXT);
+      runFor(seconds);
     }
     assertThat(sent).hasSizeLessThan(15).last().asString().contains("keeps recurring");
 
     notifier = start(store);
-    pass(1_800);
-    assertThat(sent.getLast()).isEqualTo(ENDED);
+    runFor(1_800);
+    assertThat(sent.getLast()).isEqualTo(NORMAL_TEXT);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 70})
-  void a_new_alarm_goes_before_a_flood_and_its_ends(int secondsAfterFlood) {
-    pass(
+  void a_new_alarm_overtakes_a_flood_of_alarms_and_their_back_to_normal_notices(
+      int secondsAfterFlood) {
+    runFor(
         15,
         IntStream.range(0, 450)
             .mapToObj(i -> alarm("sink-failing", "a long name " + i))
             .toArray(Alarm[]::new));
-    pass(secondsAfterFlood);
-    pass(60, DISK);
+    runFor(secondsAfterFlood);
+    runFor(60, DISK);
 
     assertThat(sent).anyMatch(text -> text.contains("disk nearly full"));
   }
 
   @Test
-  void many_alarms_are_joined_into_messages_that_chats_take() {
-    pass(
+  void many_alarms_are_joined_into_messages_that_are_short_enough_for_chat_services() {
+    runFor(
         10,
         IntStream.range(0, 100)
             .mapToObj(i -> alarm("sink-failing", "s" + i))
@@ -291,11 +293,11 @@ class NotifierTest implements ValueConditions {
   @Test
   void a_full_store_delays_an_alarm_and_loses_none() {
     store.isFull = true;
-    pass(1, WARM);
-    pass(5);
+    runFor(1, WARM);
+    runFor(5);
     store.isFull = false;
-    pass(2);
-    assertThat(sent).containsExactly(TOLD);
+    runFor(2);
+    assertThat(sent).containsExactly(ALARM_TEXT);
   }
 
   @Test
@@ -305,22 +307,22 @@ class NotifierTest implements ValueConditions {
         Json.MAPPER.readValue(
             "{\"name\": \"phone\", \"type\": \"mqtt\", \"language\": \"fr\"}", Channel.class));
     isNormal = true;
-    pass(2, WARM);
-    pass(2);
-    pass(2, DISK);
+    runFor(2, WARM);
+    runFor(2);
+    runFor(2, DISK);
 
     assertThat(sent)
         .startsWith(
             "phone: Too warm: -4 °C depuis 5 minutes", "phone: Too warm: retour à la normale");
-    assertThat(heads)
+    assertThat(headings)
         .containsExactly("HIGH Too warm", "LOW Too warm", "NORMAL Relais on n1, disk nearly full");
   }
 
   @Test
-  void what_waits_is_readable_for_the_last_release_until_the_cluster_is_finalized() {
+  void the_previous_release_can_read_pending_notifications_until_the_cluster_is_finalized() {
     store.format = 3;
     down.add("phone");
-    pass(2, WARM);
+    runFor(2, WARM);
 
     assertThat(
             Json.MAPPER

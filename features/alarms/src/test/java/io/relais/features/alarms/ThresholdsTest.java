@@ -67,7 +67,7 @@ class ThresholdsTest implements Alarms.Listener {
 
   @Test
   void each_measurement_has_its_alarm() {
-    repeat(120, this::measureTheWorst);
+    repeat(120, this::measureWorstValues);
 
     assertThat(events)
         .containsExactlyInAnyOrder(
@@ -90,12 +90,12 @@ class ThresholdsTest implements Alarms.Listener {
             "heap-percent=0 disk-free-bytes=0 sync=0s connections-percent=0 store-percent=0"
                 + " certificate=0s refused-connects=0 dropped-messages=0 stall=0s cpu-percent=0");
 
-    repeat(120, this::measureTheWorst);
+    repeat(120, this::measureWorstValues);
 
     assertThat(events).isEmpty();
   }
 
-  private void measureTheWorst() {
+  private void measureWorstValues() {
     total += 100;
     thresholds.onHeap(100, 100);
     thresholds.onCpu(100);
@@ -110,14 +110,14 @@ class ThresholdsTest implements Alarms.Listener {
   }
 
   @Test
-  void half_a_minute_of_full_load_is_no_alarm() {
+  void half_a_minute_of_full_load_raises_no_alarm() {
     repeat(30, () -> thresholds.onCpu(100));
 
     assertThat(events).isEmpty();
   }
 
   @Test
-  void a_disk_that_is_unreadable_or_full_on_another_node_is_not_fine() {
+  void the_disk_alarm_stays_while_a_disk_is_unreadable_or_full_on_another_node() {
     thresholds.onDiskUnreadable(DATA, new IOException("gone"));
     assertThat(messages()).singleElement().asString().contains("cannot read the free space");
 
@@ -140,7 +140,7 @@ class ThresholdsTest implements Alarms.Listener {
   }
 
   @Test
-  void a_sync_that_never_ends_is_slow_and_old_slow_ones_are_not() {
+  void a_hanging_sync_raises_the_alarm_but_past_slow_syncs_do_not() {
     repeat(20, () -> thresholds.onSyncs(5, 50 * SECOND, 0));
     assertThat(events).isEmpty();
 

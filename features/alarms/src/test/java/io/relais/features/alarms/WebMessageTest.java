@@ -35,7 +35,7 @@ class WebMessageTest {
   }
 
   @Test
-  void ntfy_gets_title_priority_and_link_in_headers_of_ascii() {
+  void ntfy_gets_title_priority_and_link_in_ascii_headers() {
     WebMessage request =
         WebMessage.forNtfy(
             channel("https://ntfy.sh"),

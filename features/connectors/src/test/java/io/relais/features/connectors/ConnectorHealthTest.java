@@ -43,7 +43,7 @@ class ConnectorHealthTest {
 
   @ParameterizedTest
   @CsvSource({"299, 1", "300, 0"})
-  void a_rejected_message_is_an_alarm_for_five_minutes(int seconds, int alarms) {
+  void a_rejected_message_raises_an_alarm_for_five_minutes(int seconds, int alarms) {
     var status = status(Connector.Kind.BRIDGE, null, new LastError("too large", Instant.EPOCH));
     assertThat(ConnectorHealth.troubles(List.of(status), Instant.ofEpochSecond(seconds)))
         .hasSize(alarms);

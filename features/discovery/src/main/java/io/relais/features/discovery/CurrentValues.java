@@ -116,7 +116,7 @@ final class CurrentValues {
     return input.render(template);
   }
 
-  private List<LastMessage> heard(ValueSource source) {
+  private List<LastMessage> messagesOf(ValueSource source) {
     LastMessage last = messages.get(source.topic());
     return last == null ? List.of() : last.all();
   }
@@ -145,7 +145,7 @@ final class CurrentValues {
 
   private Reading of(Entity entity, ValueSource source) {
     String problem = null;
-    for (LastMessage message : heard(source)) {
+    for (LastMessage message : messagesOf(source)) {
       try {
         String text = render(template(source), message);
         List<String> states = entity.offAndOn();
@@ -230,7 +230,7 @@ final class CurrentValues {
     String where = "The availability topic " + Entity.label(signal.source().topic());
     try {
       Template template = template(signal.source());
-      for (LastMessage message : heard(signal.source())) {
+      for (LastMessage message : messagesOf(signal.source())) {
         String text = render(template, message);
         // Only a JSON object may lack the value because it reports something else. Any other
         // payload counts.

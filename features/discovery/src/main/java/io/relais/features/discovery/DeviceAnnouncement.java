@@ -35,10 +35,10 @@ record DeviceAnnouncement(
         first(parts, DeviceAnnouncement::model, ""),
         first(parts, DeviceAnnouncement::room, ""),
         parts.stream().flatMap(part -> part.configs.stream()).distinct().toList(),
-        toldApart(
+        withUniqueNames(
             parts.stream()
                 .flatMap(part -> part.entities.stream())
-                .sorted(Entity.MOST_TELLING_FIRST)
+                .sorted(Entity.MOST_IMPORTANT_FIRST)
                 .limit(ENTITIES_MAX)
                 .toList()),
         parts.stream()
@@ -59,7 +59,7 @@ record DeviceAnnouncement(
             .toList());
   }
 
-  private static List<Entity> toldApart(List<Entity> all) {
+  private static List<Entity> withUniqueNames(List<Entity> all) {
     Map<String, Entity> renamed = new HashMap<>();
     for (List<Entity> same : all.stream().collect(Collectors.groupingBy(Entity::name)).values()) {
       if (same.size() > 1) {

@@ -158,7 +158,7 @@ final class DeviceChoices {
 
   /// Records that a new rule belongs to a device, and removes the ownership records of deleted
   /// rules.
-  void own(String rule, DeviceAnnouncement device, boolean isAutomatic) {
+  void setOwner(String rule, DeviceAnnouncement device, boolean isAutomatic) {
     Set<String> names = dataRules.get().stream().map(Rule::name).collect(Collectors.toSet());
     for (DocumentCollection<?> collection : List.of(owners, automatic)) {
       collection.dropAll(

@@ -38,7 +38,8 @@ record DeviceCommand(Action action, String topic, String template, int qos, bool
       return new DeviceControl.Sent(
           action,
           topic,
-          new TemplateInput(Map.of("level", level), nowMillis).renderAll(new Template(template)),
+          new TemplateInput(Map.of("level", level), nowMillis)
+              .renderStrictly(new Template(template)),
           qos,
           retain);
     } catch (TemplateException e) {

@@ -65,11 +65,11 @@ record DeviceDestinations(
     List<String> filters = choices.recorded();
     return rules.all.stream()
         .filter(rule -> rules.exclusiveOwner(rule) != null)
-        .filter(rule -> choices.isAutomatic(rule.name()) || isBelow(rule, filters))
+        .filter(rule -> choices.isAutomatic(rule.name()) || isCovered(rule, filters))
         .toList();
   }
 
-  private static boolean isBelow(Rule rule, List<String> filters) {
+  private static boolean isCovered(Rule rule, List<String> filters) {
     return NamedFilter.of(rule).topicFilters().stream()
         .allMatch(topic -> filters.stream().anyMatch(filter -> Topics.covers(filter, topic)));
   }

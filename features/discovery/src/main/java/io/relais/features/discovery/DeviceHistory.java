@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: any thread; guarded by this object's lock. Limits: [#DEVICES_PER_STEP] devices per step.
 final class DeviceHistory implements Worker.Task {
   private static final long CURRENT_MILLIS = TimeUnit.HOURS.toMillis(1);
-  private static final int DEVICES_A_STEP = 50;
+  private static final int DEVICES_PER_STEP = 50;
   private static final Duration PAUSE = Duration.ofSeconds(30);
 
   /// Access to the node's data rules.
@@ -115,7 +115,7 @@ final class DeviceHistory implements Worker.Task {
     int startedCount = 0;
     for (DeviceAnnouncement device : discovery.inventory().devices().values()) {
       List<RulePlan.Wanted> missing =
-          startedCount == DEVICES_A_STEP || choices.of(device).hidden()
+          startedCount == DEVICES_PER_STEP || choices.of(device).hidden()
               ? List.of()
               : plan(rules, device, isCovered);
       try {
@@ -131,7 +131,7 @@ final class DeviceHistory implements Worker.Task {
       }
     }
     problem = failure;
-    return startedCount == DEVICES_A_STEP ? Duration.ofMillis(100) : PAUSE;
+    return startedCount == DEVICES_PER_STEP ? Duration.ofMillis(100) : PAUSE;
   }
 
   private List<RulePlan.Wanted> plan(
@@ -154,7 +154,7 @@ final class DeviceHistory implements Worker.Task {
     for (RulePlan.Wanted rule : rules) {
       recorder.put(call, rule, sinks, destinations.tags(device));
       if (rule.before() == null) {
-        choices.own(rule.name(), device, isAutomatic);
+        choices.setOwner(rule.name(), device, isAutomatic);
       }
       recorder.add(rule.name(), current(rule.added()));
     }
@@ -196,7 +196,7 @@ final class DeviceHistory implements Worker.Task {
     List<String> unusedRules =
         devices.stream()
             .filter(device -> !used.contains(device.id()))
-            .flatMap(device -> rules.own(device).stream())
+            .flatMap(device -> rules.ownedBy(device).stream())
             .map(Rule::name)
             .toList();
     recorder.drop(unusedRules);

@@ -48,7 +48,7 @@ final class DeviceRules {
     return owners.get(rule);
   }
 
-  List<Rule> own(DeviceAnnouncement device) {
+  List<Rule> ownedBy(DeviceAnnouncement device) {
     return byOwner.getOrDefault(device.id(), List.of());
   }
 
@@ -156,10 +156,10 @@ final class DeviceRules {
 
   static String fieldName(Entity entity, Set<String> taken) {
     taken.add("time");
-    return free(entity.name(), "_", "value", taken);
+    return uniqueName(entity.name(), "_", "value", taken);
   }
 
-  static String free(String text, String separator, String otherwise, Set<String> taken) {
+  static String uniqueName(String text, String separator, String otherwise, Set<String> taken) {
     String letters =
         Normalizer.normalize(text, Normalizer.Form.NFD)
             .replaceAll("\\p{M}", "")
@@ -184,7 +184,7 @@ final class DeviceRules {
             .flatMap(entity -> entity.sources().stream())
             .collect(Collectors.toSet());
     List<String> lost = new ArrayList<>();
-    for (Rule rule : own(device)) {
+    for (Rule rule : ownedBy(device)) {
       for (Rule.Mapping field : rule.fields()) {
         if (field.template() != null
             && (field.unit() != null

@@ -140,18 +140,20 @@ final class DeviceStates {
 
   private boolean hasExpired(DeviceAnnouncement device, CurrentValues values) {
     List<Entity> reported =
-        device.entities().stream().filter(entity -> heardMillis(entity, values) != 0).toList();
+        device.entities().stream()
+            .filter(entity -> lastMessageMillis(entity, values) != 0)
+            .toList();
     return !reported.isEmpty() && reported.stream().allMatch(entity -> hasExpired(entity, values));
   }
 
   private boolean hasExpired(Entity entity, CurrentValues values) {
     long limit = entity.liveness().expiresMillis();
     return limit > 0
-        && heardMillis(entity, values) != 0
-        && !isWithin(heardMillis(entity, values), limit);
+        && lastMessageMillis(entity, values) != 0
+        && !isWithin(lastMessageMillis(entity, values), limit);
   }
 
-  private static long heardMillis(Entity entity, CurrentValues values) {
+  private static long lastMessageMillis(Entity entity, CurrentValues values) {
     return millis(values.newest(Stream.of(entity.topic())));
   }
 
@@ -219,7 +221,7 @@ final class DeviceStates {
   /// normal, except for a temperature, which always fluctuates.
   private boolean isStale(
       Entity entity, long millis, Availability availability, CurrentValues values) {
-    boolean isLeftOut = heardMillis(entity, values) - millis > SILENT_MILLIS;
+    boolean isLeftOut = lastMessageMillis(entity, values) - millis > SILENT_MILLIS;
     boolean isExpected =
         availability == UNKNOWN
             || (availability == ONLINE && entity.deviceClass().equals("temperature"));

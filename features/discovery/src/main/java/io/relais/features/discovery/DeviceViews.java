@@ -70,7 +70,7 @@ record DeviceViews(
     DiscoveredDevice of(DeviceAnnouncement device) {
       DeviceStates.OfDevice state = states.of(device, values);
       boolean isDetached =
-          rules.own(device).stream().anyMatch(rule -> DeviceRules.isDetached(rule, device));
+          rules.ownedBy(device).stream().anyMatch(rule -> DeviceRules.isDetached(rule, device));
       List<DiscoveredDevice.Entity> entities = new ArrayList<>();
       ValueStatus status = DeviceStates.status(state.availability());
       for (Entity entity : device.entities()) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: any thread that may block.
 final class DiscoveredDevices {
   private static final int INVALID_MAX = 1_000;
-  private static final int REMOVED_AT_ONCE = 200;
+  private static final int REMOVAL_BATCH_SIZE = 200;
 
   enum Order {
     NAME,
@@ -180,7 +180,7 @@ final class DiscoveredDevices {
     List<CompletableFuture<?>> pending = new ArrayList<>();
     for (Iterator<String> left = topics.iterator(); left.hasNext(); ) {
       pending.add(discovery.remove(left.next()).thenApply(unused -> true));
-      if (pending.size() == REMOVED_AT_ONCE || !left.hasNext()) {
+      if (pending.size() == REMOVAL_BATCH_SIZE || !left.hasNext()) {
         pending.forEach(BrokerAnswers::await);
         pending.clear();
       }

@@ -48,7 +48,8 @@ final class Discovery implements Worker.Task {
   private static final long BYTES_MAX = 128 << 20;
   private static final int RETAINED_MAX = 100_000;
   private static final int PAGE = 200;
-  private static final int PRUNED_FROM = 4; // number of earlier messages at which a topic is pruned
+  // number of earlier messages at which a topic is pruned
+  private static final int PRUNE_THRESHOLD = 4;
   private static final Duration PAUSE_MIN = Duration.ofMillis(200);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
   private static final long SWEEP_MILLIS = TimeUnit.MINUTES.toMillis(5);
@@ -59,7 +60,7 @@ final class Discovery implements Worker.Task {
   private final Taps taps;
   private final Supplier<List<DeviceFacts>> clients;
   private final Supplier<Selection> selections;
-  private final KeptTopics kept;
+  private final KeptTopics keptTopics;
   private final Clock clock;
   private final Interval turns;
   private final String prefix;
@@ -68,7 +69,7 @@ final class Discovery implements Worker.Task {
   private final Map<String, Tap> tapped = new HashMap<>();
 
   private final AtomicBoolean hasChanged = new AtomicBoolean();
-  private final AtomicBoolean hasHeard = new AtomicBoolean();
+  private final AtomicBoolean hasReceived = new AtomicBoolean();
   private final AtomicBoolean isSweepDue = new AtomicBoolean();
   private final AtomicLong refreshes = new AtomicLong();
   private final AtomicLong leftOut = new AtomicLong();
@@ -80,7 +81,7 @@ final class Discovery implements Worker.Task {
   private volatile boolean isFull;
   private volatile boolean isLoaded;
   private long prunedMillis;
-  private long followed; // the value of `refreshes` when the taps were last updated
+  private long followedRefreshes; // the value of `refreshes` when the taps were last updated
 
   private long sweptMillis;
 
@@ -98,7 +99,7 @@ final class Discovery implements Worker.Task {
     this.taps = taps;
     this.clients = clients;
     this.selections = selections;
-    kept = new KeptTopics(store);
+    keptTopics = new KeptTopics(store);
     this.clock = clock;
     turns = new Interval(clock, PAUSE_MIN);
     this.prefix = prefix;
@@ -117,14 +118,14 @@ final class Discovery implements Worker.Task {
   }
 
   private void onMessage(Message message) {
-    hear(message.topic(), LastMessage.of(message, store.logTimeMillis()));
+    remember(message.topic(), LastMessage.of(message, store.logTimeMillis()));
   }
 
-  private void hear(String topic, LastMessage message) {
+  private void remember(String topic, LastMessage message) {
     LastMessage before = messages.get(topic);
     boolean hasValues = inventory.topics().containsKey(topic);
     LastMessages.Share share =
-        kept.contains(topic)
+        keptTopics.contains(topic)
             ? LastMessages.Share.IN_USE
             : hasValues ? LastMessages.Share.VALUE : LastMessages.Share.NEWCOMER;
     boolean isConfig = isConfig(topic);
@@ -138,14 +139,14 @@ final class Discovery implements Worker.Task {
       isFull = true;
       leftOut.incrementAndGet();
     }
-    if (!hasHeard.get() && !hasHeard.getAndSet(true)) {
+    if (!hasReceived.get() && !hasReceived.getAndSet(true)) {
       wake.run();
     }
   }
 
   /// Remembers a stored message, unless it announces an ignored device. Ignored devices must not
   /// use up the memory before the other devices are loaded.
-  private void hearStored(String topic, LastMessage message) {
+  private void rememberStored(String topic, LastMessage message) {
     boolean isIgnored =
         !selection.ignored().isEmpty()
             && isConfig(topic)
@@ -155,7 +156,7 @@ final class Discovery implements Worker.Task {
                 .ignored()
                 .isEmpty();
     if (!isIgnored) {
-      hear(topic, message);
+      remember(topic, message);
     }
   }
 
@@ -181,7 +182,7 @@ final class Discovery implements Worker.Task {
     if (!turns.tryStart()) {
       return PAUSE_MIN;
     }
-    hasHeard.set(false);
+    hasReceived.set(false);
     long startNanos = clock.nanos();
     boolean isIdle = turn() && messages.topics().isEmpty();
     // Pause in proportion to the time spent, so that frequent config changes cannot monopolize the
@@ -199,21 +200,21 @@ final class Discovery implements Worker.Task {
       long now = store.logTimeMillis();
       followTenants();
       if (sweptMillis == 0) {
-        kept.load();
+        keptTopics.load();
         hasChanged.set(true);
         refresh();
       }
-      saved.load(this::hearStored);
+      saved.load(this::rememberStored);
       if (isSweepDue.getAndSet(false) || sweptMillis == 0 || now - sweptMillis > SWEEP_MILLIS) {
         refresh();
         sweep(now);
       }
       refresh();
       long count = refreshes.get();
-      if (count != followed) {
-        kept.update(selection.kept(), inventory);
+      if (count != followedRefreshes) {
+        keptTopics.update(selection.kept(), inventory);
         follow();
-        followed = count;
+        followedRefreshes = count;
         isLoaded = true;
         onRead.run();
       }
@@ -258,19 +259,19 @@ final class Discovery implements Worker.Task {
           filter,
           (topic, message) -> {
             if (isConfig(topic)) {
-              hearStored(topic, message);
+              rememberStored(topic, message);
               found.add(topic);
             }
           });
     }
-    kept.all().stream()
+    keptTopics.all().stream()
         .filter(topic -> isConfig(topic) && !found.contains(topic))
         .forEach(
             topic ->
                 eachRetained(
                     topic,
                     (unused, message) -> {
-                      hear(topic, message);
+                      remember(topic, message);
                       found.add(topic);
                     }));
     messages.removeIf(
@@ -312,7 +313,7 @@ final class Discovery implements Worker.Task {
         LastMessage message = messages.get(topic);
         if (message != null && isConfig(topic)) {
           payloads.put(topic, message.text());
-          ranks.merge(topic, kept.contains(topic) ? -1 : message.millis(), Math::min);
+          ranks.merge(topic, keptTopics.contains(topic) ? -1 : message.millis(), Math::min);
         }
       }
       selection = selections.get();
@@ -346,11 +347,11 @@ final class Discovery implements Worker.Task {
     }
     // If a topic contains +, all matching messages are stored under that topic.
     for (String topic : added) {
-      Tap topicTap = message -> hear(topic, LastMessage.of(message, store.logTimeMillis()));
+      Tap topicTap = message -> remember(topic, LastMessage.of(message, store.logTimeMillis()));
       tapped.put(topic, topicTap);
       taps.tap(topic, topicTap);
     }
-    added.forEach(topic -> eachRetained(topic, (unused, message) -> hear(topic, message)));
+    added.forEach(topic -> eachRetained(topic, (unused, message) -> remember(topic, message)));
     // A device sends its first values before their topics are tapped, so take them from what the
     // broker remembers.
     var silent = new TopicTree<String>();
@@ -363,7 +364,7 @@ final class Discovery implements Worker.Task {
           silent.match(
               value.topic(),
               topic ->
-                  hear(
+                  remember(
                       topic,
                       new LastMessage(
                           value.payload(), value.millis(), client.clientId(), false, List.of())));
@@ -379,7 +380,7 @@ final class Discovery implements Worker.Task {
       LastMessage message = messages.get(topic);
       if (message != null
           && message.millis() >= prunedMillis
-          && message.earlier().size() >= PRUNED_FROM) {
+          && message.earlier().size() >= PRUNE_THRESHOLD) {
         crowded.add(topic);
       }
     }

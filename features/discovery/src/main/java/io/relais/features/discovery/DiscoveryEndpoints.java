@@ -76,7 +76,7 @@ final class DiscoveryEndpoints {
     operations
         .get(DEVICES + "/{device}", Role.VIEWER, "Show a discovered device")
         .gives(DiscoveredDevice.class)
-        .handler(this::one);
+        .handler(this::show);
     operations
         .delete(
             DEVICES + "/{device}",
@@ -184,7 +184,7 @@ final class DiscoveryEndpoints {
   }
 
   private Items<DiscoveredDevice> list(Call call) {
-    Predicate<String> containsText = call.holding("filter");
+    Predicate<String> containsText = call.substringFilter("filter");
     boolean onlyVisible = call.flag("visible");
     var all =
         devices.all(
@@ -219,7 +219,7 @@ final class DiscoveryEndpoints {
     return devices.announced(call.path("device"));
   }
 
-  private DiscoveredDevice one(Call call) {
+  private DiscoveredDevice show(Call call) {
     return views.forCaller(call.caller()).of(device(call));
   }
 
@@ -264,12 +264,12 @@ final class DiscoveryEndpoints {
   }
 
   private DeviceBelongings belongings(Call call) {
-    needsToReadBelongings(call);
+    requireBelongingsScopes(call);
     return belongingsOf(call.path("device"));
   }
 
   private Items<DeviceBelongings> leftovers(Call call) {
-    needsToReadBelongings(call);
+    requireBelongingsScopes(call);
     DeviceResourceFinder belongings = ownership.belongings();
     // Until discovery has loaded, every device would look removed.
     return Pages.of(
@@ -278,7 +278,7 @@ final class DiscoveryEndpoints {
         belongings::of);
   }
 
-  private static void needsToReadBelongings(Call call) {
+  private static void requireBelongingsScopes(Call call) {
     call.caller().needs(Role.OPERATOR, "boards:read");
     call.caller().needs(Role.OPERATOR, "rules:read");
   }
@@ -340,7 +340,7 @@ final class DiscoveryEndpoints {
 
   private DiscoveredDevice keepHistory(Call call) {
     history.keep(call, device(call), call.repeated("sink").stream().distinct().toList());
-    return one(call);
+    return show(call);
   }
 
   private void keepAll(Call call) {

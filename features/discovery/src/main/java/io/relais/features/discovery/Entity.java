@@ -26,7 +26,7 @@ record Entity(
     Liveness liveness,
     List<String> nameTerms,
     String stateClass) {
-  private static final List<String> FIRST =
+  private static final List<String> PRIORITY_CLASSES =
       List.of(
           "light",
           "switch",
@@ -38,11 +38,13 @@ record Entity(
           "power",
           "energy");
 
-  static final Comparator<Entity> MOST_TELLING_FIRST =
+  static final Comparator<Entity> MOST_IMPORTANT_FIRST =
       Comparator.comparing(Entity::category)
           .thenComparing(entity -> entity.offAndOn.isEmpty())
           .thenComparingInt(
-              entity -> Math.floorMod(FIRST.indexOf(entity.deviceClass), FIRST.size() + 1));
+              entity ->
+                  Math.floorMod(
+                      PRIORITY_CLASSES.indexOf(entity.deviceClass), PRIORITY_CLASSES.size() + 1));
 
   enum Category {
     MAIN,

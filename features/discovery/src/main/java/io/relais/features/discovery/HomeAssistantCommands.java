@@ -26,17 +26,17 @@ final class HomeAssistantCommands {
         add(
             Action.ON,
             TOPIC,
-            through("command_template", quoted(config.payload("payload_on", "ON"))));
+            applyTemplate("command_template", quoted(config.payload("payload_on", "ON"))));
         add(
             Action.OFF,
             TOPIC,
-            through("command_template", quoted(config.payload("payload_off", "OFF"))));
+            applyTemplate("command_template", quoted(config.payload("payload_off", "OFF"))));
       }
       case "button" ->
           add(
               Action.PRESS,
               TOPIC,
-              through("command_template", quoted(config.payload("payload_press", "PRESS"))));
+              applyTemplate("command_template", quoted(config.payload("payload_press", "PRESS"))));
       case "scene" -> addPayload(Action.PRESS, "payload_on", "ON");
       case "light" -> addLight();
       case "cover" -> addCover();
@@ -46,7 +46,7 @@ final class HomeAssistantCommands {
   }
 
   /// Whether a light with the `json` or `template` schema is dimmable.
-  static boolean dims(Config light) {
+  static boolean isDimmable(Config light) {
     return light.isOn("brightness")
         || light.get("brightness_template") != null
         || light.list("supported_color_modes").stream()
@@ -60,7 +60,7 @@ final class HomeAssistantCommands {
       case "json" -> {
         add(Action.ON, TOPIC, "{\"state\":\"ON\"}");
         add(Action.OFF, TOPIC, "{\"state\":\"OFF\"}");
-        if (dims(config)) {
+        if (isDimmable(config)) {
           add(Action.LEVEL, TOPIC, "{\"state\":\"ON\",\"brightness\":{{ " + brightness + " }}}");
         }
       }
@@ -73,11 +73,11 @@ final class HomeAssistantCommands {
         String on = set("state", "true") + config.text("command_on_template");
         add(Action.ON, TOPIC, on);
         add(Action.OFF, TOPIC, set("state", "false") + config.text("command_off_template"));
-        if (dims(config)) {
+        if (isDimmable(config)) {
           add(Action.LEVEL, TOPIC, set("brightness", brightness) + on);
         }
       }
-      default -> addPlainLight(through("brightness_command_template", brightness));
+      default -> addPlainLight(applyTemplate("brightness_command_template", brightness));
     }
   }
 
@@ -109,7 +109,7 @@ final class HomeAssistantCommands {
         set("position", "level")
             + set("position_open", config.number("position_open", 100))
             + set("position_closed", config.number("position_closed", 0))
-            + through(
+            + applyTemplate(
                 "set_position_template",
                 "(position_closed + level * (position_open - position_closed) / 100) | round"));
   }
@@ -118,7 +118,7 @@ final class HomeAssistantCommands {
     return "{% set " + variable + " = " + expression + " %}";
   }
 
-  private String through(String templateKey, String value) {
+  private String applyTemplate(String templateKey, String value) {
     return set("value", value) + config.text(templateKey, "{{ value }}");
   }
 

@@ -88,7 +88,8 @@ final class HomeAssistantEntities {
       case "device_tracker" ->
           addState(
               state.map(
-                  source -> source.then(words("payload_", "home", "not_home") + ".get(v, v)")));
+                  source ->
+                      source.then(stateDictionary("payload_", "home", "not_home") + ".get(v, v)")));
       default -> addState(state);
     }
     return all;
@@ -99,13 +100,14 @@ final class HomeAssistantEntities {
     switch (config.text("schema").toLowerCase(Locale.ROOT)) {
       case "json" -> {
         addState(inJson("state"), "OFF", "ON");
-        brightness = inJson("brightness").filter(unused -> HomeAssistantCommands.dims(config));
+        brightness =
+            inJson("brightness").filter(unused -> HomeAssistantCommands.isDimmable(config));
       }
       case "template" -> {
         addState(source("state_topic", "state_template"), "off", "on");
         brightness =
             source("state_topic", "brightness_template")
-                .filter(unused -> HomeAssistantCommands.dims(config));
+                .filter(unused -> HomeAssistantCommands.isDimmable(config));
       }
       default -> {
         addBinary(power);
@@ -135,7 +137,7 @@ final class HomeAssistantEntities {
             .map(
                 source ->
                     source.then(
-                        words("state_", "stopped", "open", "closed", "opening", "closing")
+                        stateDictionary("state_", "stopped", "open", "closed", "opening", "closing")
                             + ".get(v, '')"))
             .or(() -> percent.map(source -> source.then("'closed' if v == '0' else 'open'"))));
     addLevel("Position", percent);
@@ -143,7 +145,7 @@ final class HomeAssistantEntities {
 
   /// Returns a Jinja dictionary that maps the payload of each given state to the name of that
   /// state.
-  private String words(String prefix, String... states) {
+  private String stateDictionary(String prefix, String... states) {
     return Stream.of(states)
         .map(state -> quoted(config.payload(prefix + state, state)) + ": " + quoted(state))
         .collect(Collectors.joining(", ", "{", "}"));

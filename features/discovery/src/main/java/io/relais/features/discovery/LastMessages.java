@@ -53,24 +53,24 @@ final class LastMessages {
             topic,
             (unused, before) -> {
               if (before == null) {
-                return takes(bytes(topic, message), share.eighths) ? message : null;
+                return tryReserve(bytes(topic, message), share.eighths) ? message : null;
               }
               if (before.millis() > message.millis()) {
                 return before;
               }
               int eighths = Math.max(share.eighths, Share.VALUE.eighths);
               LastMessage withEarlier = keepsEarlier ? message.after(before) : message;
-              if (takes(bytes(topic, withEarlier) - bytes(topic, before), eighths - 1)) {
+              if (tryReserve(bytes(topic, withEarlier) - bytes(topic, before), eighths - 1)) {
                 return withEarlier;
               }
-              return takes(bytes(topic, message) - bytes(topic, before), eighths)
+              return tryReserve(bytes(topic, message) - bytes(topic, before), eighths)
                   ? message
                   : before;
             });
     return stored != null && stored.millis() >= message.millis();
   }
 
-  private boolean takes(long extraBytes, int eighths) {
+  private boolean tryReserve(long extraBytes, int eighths) {
     boolean fits = extraBytes <= 0 || bytes.get() + extraBytes <= bytesMax / 8 * eighths;
     bytes.addAndGet(fits ? extraBytes : 0);
     return fits;

@@ -39,7 +39,7 @@ final class RulePlan {
   private final DeviceAnnouncement device;
   private final boolean hasTemplates;
   private final Map<List<String>, Entity> stored = new HashMap<>(); // keyed by rule and field name
-  private final List<Entity> left = new ArrayList<>();
+  private final List<Entity> unrecorded = new ArrayList<>();
 
   /// @param hasTemplates whether rules may use templates. False until the upgrade of a cluster from
   ///   1.0.0 is finalized. Without templates, each topic needs its own rule
@@ -58,7 +58,7 @@ final class RulePlan {
       } else if (!entity.recordable().isEmpty()
           && isWanted.test(entity)
           && (hasTemplates || (PlainPath.of(entity) != null && isPlain(entity.topic())))) {
-        left.add(entity);
+        unrecorded.add(entity);
       }
     }
   }
@@ -66,11 +66,11 @@ final class RulePlan {
   /// @param name the name to use for a new rule
   List<Wanted> missing(String name) {
     List<Wanted> planned = new ArrayList<>();
-    List<Rule> deviceRules = rules.own(device);
-    for (int i = 0; i < deviceRules.size() && !left.isEmpty(); i++) {
+    List<Rule> deviceRules = rules.ownedBy(device);
+    for (int i = 0; i < deviceRules.size() && !unrecorded.isEmpty(); i++) {
       changed(deviceRules.get(i), i == deviceRules.size() - 1).ifPresent(planned::add);
     }
-    if (left.isEmpty()) {
+    if (unrecorded.isEmpty()) {
       return planned;
     }
     Set<String> taken =
@@ -78,7 +78,7 @@ final class RulePlan {
             .map(rule -> rule.name().toLowerCase(Locale.ROOT))
             .collect(Collectors.toCollection(HashSet::new));
     for (List<Entity> group :
-        left.stream()
+        unrecorded.stream()
             .collect(
                 Collectors.groupingBy(
                     entity -> hasTemplates ? "" : entity.topic(),
@@ -93,7 +93,7 @@ final class RulePlan {
                   .toList());
       planned.add(
           new Wanted(
-              DeviceRules.free(name, "-", "device", taken),
+              DeviceRules.uniqueName(name, "-", "device", taken),
               filter(fields, group),
               fields,
               null,
@@ -147,7 +147,7 @@ final class RulePlan {
       }
     }
     List<Entity> added =
-        takesAll && hasTemplates ? List.copyOf(left) : List.copyOf(successors.values());
+        takesAll && hasTemplates ? List.copyOf(unrecorded) : List.copyOf(successors.values());
     if (added.isEmpty() || !rule.to().contains(Rule.HISTORY) || !(isDetached || hasTemplates)) {
       return Optional.empty();
     }
@@ -162,7 +162,7 @@ final class RulePlan {
         || (isEdited && !isDetached && !filter.equals(rule.filter()))) {
       return Optional.empty();
     }
-    left.removeAll(added);
+    unrecorded.removeAll(added);
     return Optional.of(new Wanted(rule.name(), filter, limited(fields), rule, added));
   }
 
@@ -171,7 +171,7 @@ final class RulePlan {
   /// that is read in the same way.
   private Map<String, Entity> successors(Rule rule, List<Field> fields) {
     Map<String, Entity> found = new HashMap<>();
-    List<Entity> free = new ArrayList<>(left);
+    List<Entity> free = new ArrayList<>(unrecorded);
     for (boolean byName : List.of(true, false)) {
       for (Field field : fields) {
         String name = requireNonNull(field.name());

@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 ///
 /// Owner: guarded by its lock. Limits: the limits of a document collection.
 final class SavedMessages {
-  private static final long EACH_MILLIS = TimeUnit.MINUTES.toMillis(1);
+  private static final long SAVE_INTERVAL_MILLIS = TimeUnit.MINUTES.toMillis(1);
   private static final String SINCE = "since";
 
   private final DocumentStore store;
@@ -60,7 +60,7 @@ final class SavedMessages {
     if (!store.hasQuorum() || (now < resumesMillis && !isLast)) {
       return;
     }
-    boolean isDue = store.leads() && (isLast || now - savedMillis >= EACH_MILLIS);
+    boolean isDue = store.leads() && (isLast || now - savedMillis >= SAVE_INTERVAL_MILLIS);
     Set<String> stored = documents.ids();
     Set<String> current = new HashSet<>();
     Map<String, LastMessage> changed = new HashMap<>();
@@ -74,7 +74,7 @@ final class SavedMessages {
         }
       }
     }
-    resumesMillis = now + EACH_MILLIS; // back off if one of the following writes fails
+    resumesMillis = now + SAVE_INTERVAL_MILLIS; // back off if one of the following writes fails
     if (times.isEmpty() && messages.topics().stream().anyMatch(isWanted)) {
       times.put(SINCE, now);
     }

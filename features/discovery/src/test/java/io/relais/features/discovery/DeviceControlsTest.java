@@ -41,7 +41,8 @@ class DeviceControlsTest {
 
   @ParameterizedTest
   @CsvSource({"lock/set, ON", "lamp/set, UNLOCK"})
-  void a_command_needs_a_person_at_first_and_after_each_change(String topic, String payload) {
+  void a_command_needs_confirmation_on_first_use_and_after_each_change(
+      String topic, String payload) {
     home.taps.tap("+/set", message -> sent.add(message.topic()));
     DeviceControl seen = announce("lamp/set", "ON").control();
     assertThatThrownBy(() -> switchOn(null)).hasMessageContaining("lamp/set");
@@ -56,7 +57,7 @@ class DeviceControlsTest {
   }
 
   @Test
-  void a_topic_of_another_device_is_pointed_out() {
+  void a_command_topic_shared_with_another_device_is_flagged() {
     home.retain(
         """
         homeassistant/lock/d/config {"name": "Door", "cmd_t": "lock/set"}""");
@@ -67,13 +68,13 @@ class DeviceControlsTest {
 
   @ParameterizedTest
   @CsvSource({"$delayed/1/lock", "a/+", "a\\nb"})
-  void a_topic_of_the_broker_or_with_a_wildcard_gives_no_control(String topic) {
+  void a_reserved_or_invalid_command_topic_gives_no_control(String topic) {
     assertThat(announce(topic, "ON").problem()).contains("command topic must not");
     assertThatThrownBy(() -> switchOn(null)).hasMessageContaining("command topic must not");
   }
 
   @Test
-  void a_link_gets_no_control_and_no_value_of_a_topic_that_is_not_stored() {
+  void a_shared_link_gets_no_control_and_no_value_from_an_unrecorded_topic() {
     String config =
         """
         homeassistant/switch/a/config {"name": "A", "cmd_t": "set", "stat_t": "lamp"}

@@ -21,7 +21,7 @@ class DeviceHistoryTest {
   }
 
   @Test
-  void devices_to_come_are_recorded_only_below_the_filters_and_only_by_the_leader() {
+  void future_devices_are_recorded_only_under_the_filters_and_only_by_the_leader() {
     home.history.keepBelow(null, List.of("home/#"), null);
     home.store.leads = false;
     announce("d", "a", "home/a", "value");
@@ -47,7 +47,7 @@ class DeviceHistoryTest {
   }
 
   @Test
-  void ignoring_ends_only_the_rules_that_nobody_has_asked_for() {
+  void ignoring_devices_removes_only_automatically_created_rules() {
     announce("mine", "a", "m", "value");
     home.history.keep(null, home.announced(), List.of());
     home.history.keepBelow(null, List.of("#"), null);
@@ -80,7 +80,7 @@ class DeviceHistoryTest {
 
   @ParameterizedTest
   @CsvSource({"old, value | int * 2, 4", "new, value, 2"})
-  void another_template_or_topic_is_marked_until_the_rule_follows(
+  void a_changed_template_or_topic_marks_the_device_as_detached_until_its_rule_is_updated(
       String topic, String expression, double value) {
     announce("d", "a", "old", "value");
     home.history.keep(null, home.announced(), List.of());

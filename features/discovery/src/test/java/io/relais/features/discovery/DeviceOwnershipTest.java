@@ -32,7 +32,7 @@ class DeviceOwnershipTest {
 
   private void withdraw(String id) {
     home.publish("homeassistant/sensor/" + id + "/config", "", true);
-    home.pass(Duration.ofSeconds(1));
+    home.advance(Duration.ofSeconds(1));
   }
 
   private DeviceAnnouncement device(String id) {
@@ -51,7 +51,7 @@ class DeviceOwnershipTest {
     return ending == null ? List.of() : ending.series();
   }
 
-  private List<String> to(String rule) {
+  private List<String> destinations(String rule) {
     return requireNonNull(home.rules.get(rule)).to();
   }
 
@@ -78,12 +78,12 @@ class DeviceOwnershipTest {
     home.history.keep(null, device("a"), List.of());
     withdraw("a");
     announce("a", "z/a", "t");
-    home.pass(Duration.ofMinutes(1));
+    home.advance(Duration.ofMinutes(1));
     assertThat(ended("a")).isEmpty();
 
     withdraw("a");
     assertThat(ended("a")).isEmpty();
-    home.pass(Duration.ofSeconds(10));
+    home.advance(Duration.ofSeconds(10));
 
     assertThat(ended("a")).hasSize(1);
     assertThat(home.ownership.belongings().leftovers()).containsExactly("ha:a");
@@ -105,7 +105,7 @@ class DeviceOwnershipTest {
     withdraw("b");
 
     assertThat(nameOnTile("b")).as("during the grace period").isEqualTo("Loft b");
-    home.pass(Duration.ofMinutes(1));
+    home.advance(Duration.ofMinutes(1));
     for (String id : List.of("a", "b")) {
       assertThat(nameOnTile(id)).isEqualTo("Loft " + id);
       assertThat(home.ownership.belongings().of("ha:" + id).name()).isEqualTo("Loft " + id);
@@ -129,7 +129,7 @@ class DeviceOwnershipTest {
     home.history.keep(null, device("a"), List.of());
 
     home.deviceAlarms.end(home.deviceAlarms.withdrawalsOf(List.of(device("a"))));
-    home.pass(Duration.ofSeconds(1));
+    home.advance(Duration.ofSeconds(1));
 
     assertThat(ended("a")).hasSize(1);
   }
@@ -143,8 +143,8 @@ class DeviceOwnershipTest {
     home.listed.remove(List.of(device("old")));
     var alarm = new DeviceBelongings.RuleAlarm("all", "door", false);
     assertThat(home.ownership.belongings().of("ha:old").alarms()).containsExactly(alarm);
-    home.pass(Duration.ofSeconds(1));
-    home.pass(Duration.ofMinutes(1));
+    home.advance(Duration.ofSeconds(1));
+    home.advance(Duration.ofMinutes(1));
 
     announce("new", "z/door", "t");
 
@@ -204,17 +204,18 @@ class DeviceOwnershipTest {
     home.history.keepBelow(null, List.of("z/#"), List.of("influx"));
     announce("future", "z/future", "t");
 
-    assertThat(to("manual")).containsExactly("history", "postgres", "influx");
-    assertThat(to("future")).containsExactly("history", "influx");
-    assertThat(List.of(to("outside"), to("declared"))).containsOnly(List.of("history"));
+    assertThat(destinations("manual")).containsExactly("history", "postgres", "influx");
+    assertThat(destinations("future")).containsExactly("history", "influx");
+    assertThat(List.of(destinations("outside"), destinations("declared")))
+        .containsOnly(List.of("history"));
     assertThat(home.history.problem()).contains("'declared' is declared in a file");
     home.history.keepBelow(null, List.of("z/#"), List.of());
-    assertThat(to("manual")).containsExactly("history", "postgres");
-    assertThat(to("future")).containsExactly("history");
+    assertThat(destinations("manual")).containsExactly("history", "postgres");
+    assertThat(destinations("future")).containsExactly("history");
   }
 
   @Test
-  void a_rule_that_already_sends_to_a_sink_never_gets_tags() {
+  void a_rule_that_already_sends_to_a_sink_without_tags_never_gets_tags() {
     announce("a", "z/a", "t");
     announce("b", "z/b", "t");
     home.history.keepBelow(null, List.of("z/#"), null);

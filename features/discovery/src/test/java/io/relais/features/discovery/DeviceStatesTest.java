@@ -39,7 +39,7 @@ class DeviceStatesTest {
   }
 
   @Test
-  void a_message_that_calls_a_value_unavailable_does_not_store_it() {
+  void a_value_is_not_stored_if_its_message_marks_it_unavailable() {
     home.history.keepBelow(null, List.of("#"), null);
     home.retain(
         """

@@ -40,7 +40,7 @@ class DiscoveredDevicesTest {
   }
 
   private List<DiscoveredDevice> after(Duration time) {
-    home.pass(time);
+    home.advance(time);
     return home.devices();
   }
 
@@ -53,7 +53,7 @@ class DiscoveredDevicesTest {
   }
 
   @Test
-  void it_rests_without_devices_and_a_flood_wakes_it_once() {
+  void discovery_is_idle_without_devices_and_a_flood_wakes_it_only_once() {
     assertThat(home.discovery.step()).isEqualTo(Worker.UNTIL_WOKEN);
     for (int i = 0; i < 100; i++) {
       publish(CONFIG, PROBE, true);
@@ -65,7 +65,7 @@ class DiscoveredDevicesTest {
   }
 
   @Test
-  void its_topics_are_followed_as_long_as_a_device_is_announced() {
+  void the_topics_of_a_device_are_tapped_as_long_as_the_device_is_announced() {
     publish("probe/t", "20", true);
     publish(CONFIG, PROBE, true);
     assertThat(value()).isEqualTo(20);
@@ -77,7 +77,7 @@ class DiscoveredDevicesTest {
   }
 
   @Test
-  void a_restart_keeps_the_last_value_but_trusts_no_old_online() {
+  void a_restart_keeps_the_last_value_but_ignores_a_stale_online_status() {
     publish(CONFIG, PROBE, false);
     publish("probe/status", "online", true);
     assertThat(devices().getFirst().availability()).isEqualTo(Availability.ONLINE);
@@ -91,7 +91,7 @@ class DiscoveredDevicesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void a_removed_device_stays_away_after_a_kill(boolean isRemovalRetained) {
+  void a_removed_device_stays_removed_after_a_kill(boolean isRemovalRetained) {
     publish(CONFIG, PROBE, false);
     assertThat(devices()).hasSize(1);
     publish(CONFIG, "", isRemovalRetained);
@@ -132,7 +132,7 @@ class DiscoveredDevicesTest {
   }
 
   @Test
-  void a_full_store_hides_no_device_and_is_asked_again_after_a_minute() {
+  void a_full_store_hides_no_device_and_the_write_is_retried_after_a_minute() {
     store.isFull = true;
     publish(CONFIG, PROBE, false);
     assertThat(devices()).hasSize(1);
@@ -185,7 +185,7 @@ class DiscoveredDevicesTest {
   }
 
   @Test
-  void a_state_topic_can_have_wildcards_and_equal_names_are_told_apart() {
+  void a_state_topic_can_have_wildcards_and_duplicate_names_are_disambiguated() {
     home.retain(
         """
         homeassistant/device/b/config {"dev": {"ids": "b", "name": "Probe"}, "stat_t": "+/ble/b", "cmps": {"a": {"p": "sensor", "dev_cla": "power", "val_tpl": "{{value_json.power_a}}"}, "b": {"p": "sensor", "dev_cla": "power", "val_tpl": "{{value_json.power_b}}"}, "c": {"p": "sensor", "stat_t": "#"}}}
@@ -196,7 +196,7 @@ class DiscoveredDevicesTest {
   }
 
   @Test
-  void the_topics_of_a_device_share_a_data_rule_whose_name_is_free() {
+  void the_topics_of_a_device_share_one_data_rule_with_an_unused_name() {
     home.retain(
         """
         homeassistant/sensor/a/config {"dev": {"ids": "k", "name": "Küche"}, "name": "Time", "stat_t": "k/a/state", "unit_of_meas": "s"}
@@ -238,7 +238,7 @@ class DiscoveredDevicesTest {
   }
 
   @Test
-  void strangers_push_out_no_used_device_and_each_listed_one_has_its_value_also_after_a_start() {
+  void unused_devices_evict_no_used_device_and_listed_devices_have_values_after_a_restart() {
     announce("zz");
     devices();
     home.history.keep(null, home.announced(), List.of());
@@ -255,7 +255,7 @@ class DiscoveredDevicesTest {
   }
 
   @Test
-  void ignored_strangers_make_room_and_come_back_without_the_pattern() {
+  void ignored_devices_free_their_room_and_return_when_the_pattern_is_removed() {
     announce("tyre-mine");
     devices();
     home.choices.change(home.announced(), new DeviceChange("Bicycle", "Shed", null));

@@ -36,8 +36,8 @@ class FirmwaresTest {
     for (String line : story.lines().skip(1).toList()) {
       String rest = line.substring(2);
       switch (line.charAt(0)) {
-        case '+' -> home.pass(Duration.parse(rest));
-        case '=' -> shows(rest);
+        case '+' -> home.advance(Duration.parse(rest));
+        case '=' -> assertShows(rest);
         case '?' ->
             assertThat(home.device().problem() + home.device().entities().getFirst().problem())
                 .contains(rest);
@@ -49,7 +49,7 @@ class FirmwaresTest {
     }
   }
 
-  private void shows(String expected) {
+  private void assertShows(String expected) {
     assertThat(home.device().status() + ": " + home.summaries().getFirst()).isEqualTo(expected);
     for (var entity : home.device().entities()) {
       JsonNode value = entity.value();
@@ -91,14 +91,14 @@ class FirmwaresTest {
   }
 
   @Test
-  void motion_ends_after_its_delay_and_a_maker_is_named_once() {
+  void motion_ends_after_its_delay_and_the_model_names_the_manufacturer_only_once() {
     home.retain(
         """
         homeassistant/binary_sensor/m/config {"name": "Motion", "stat_t": "m", "off_dly": 30, "dev": {"ids": "m", "mf": "Shelly", "mdl": "Shelly Motion", "sa": "Hall"}}
         m ON""");
     assertThat(home.summaries()).containsExactly("m ONLINE, Motion true");
 
-    home.pass(Duration.ofSeconds(30));
+    home.advance(Duration.ofSeconds(30));
 
     assertThat(home.summaries()).containsExactly("m ONLINE, Motion false");
     assertThat(home.device().model() + ", " + home.device().room())

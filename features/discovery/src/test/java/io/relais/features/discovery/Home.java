@@ -118,11 +118,11 @@ final class Home implements DeviceHistory.Recorder {
     for (String line : lines.lines().toList()) {
       String[] parts = line.split(" ", 2);
       publish(parts[0], parts[1], true);
-      pass(Duration.ofSeconds(1));
+      advance(Duration.ofSeconds(1));
     }
   }
 
-  void pass(Duration time) {
+  void advance(Duration time) {
     store.clock.advance(time);
     discovery.step();
     history.step();

@@ -69,7 +69,7 @@ class TenantDevicesTest {
 
   private void setTenants(String... mountPoints) {
     home.tenancy = tenants(mountPoints);
-    home.pass(Duration.ofSeconds(1));
+    home.advance(Duration.ofSeconds(1));
   }
 
   private void retainIn(String mountPoint, String lines) {
@@ -89,7 +89,7 @@ class TenantDevicesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {PUMP, TASMOTA, HOMIE})
-  void a_device_in_a_tenant_is_like_one_outside_but_has_all_its_topics_in_the_tenant(
+  void a_device_in_a_tenant_differs_from_one_outside_only_by_the_mount_point_of_its_topics(
       String messages) {
     home.retain(messages);
     DeviceAnnouncement outside = home.announced();
@@ -109,7 +109,7 @@ class TenantDevicesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {PUMP, TASMOTA, HOMIE})
-  void the_history_of_a_device_in_a_tenant_is_like_that_of_one_outside(String messages) {
+  void a_device_in_a_tenant_has_the_same_history_as_a_device_outside(String messages) {
     var outside = new Home();
     outside.retain(messages);
     outside.history.keep(null, outside.announced(), List.of());

@@ -16,7 +16,7 @@ import tools.jackson.databind.JsonNode;
 /// A client for the Supervisor's API.
 record SupervisorClient(AppKeys keys) implements Announcer.Supervisor {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final int ANSWER_BYTES_MAX = 1 << 20;
+  private static final int RESPONSE_BYTES_MAX = 1 << 20;
 
   @Override
   public JsonNode call(String method, String path, @Nullable JsonNode body)
@@ -35,7 +35,7 @@ record SupervisorClient(AppKeys keys) implements Announcer.Supervisor {
               URI.create(keys.supervisor()).resolve(path),
               request,
               TIMEOUT,
-              ANSWER_BYTES_MAX);
+              RESPONSE_BYTES_MAX);
     } catch (IOException e) {
       throw new IOException("cannot reach the Supervisor: " + e.getMessage(), e);
     }

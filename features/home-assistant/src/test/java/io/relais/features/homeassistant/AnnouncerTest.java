@@ -22,12 +22,12 @@ class AnnouncerTest {
   private int port = 1883;
   private final Announcer announcer =
       new Announcer(
-          this::answer,
+          this::respond,
           user ->
               Json.MAPPER.valueToTree(
                   Map.of("host", "local-relais", "port", port, "username", user)));
 
-  private JsonNode answer(String method, String path, @Nullable JsonNode body) throws IOException {
+  private JsonNode respond(String method, String path, @Nullable JsonNode body) throws IOException {
     if (isDown) {
       throw new IOException("nothing is listening there");
     }
@@ -46,7 +46,8 @@ class AnnouncerTest {
   }
 
   @Test
-  void it_replaces_its_own_service_only_if_that_has_changed() throws InterruptedException {
+  void the_announcer_replaces_its_own_service_only_if_the_service_has_changed()
+      throws InterruptedException {
     announcer.step();
     assertThat(announcer.step()).isEqualTo(Worker.UNTIL_WOKEN);
     assertThat(changes)
@@ -60,7 +61,7 @@ class AnnouncerTest {
   }
 
   @Test
-  void it_waits_for_the_supervisor_and_until_mosquitto_is_uninstalled()
+  void the_announcer_waits_until_the_supervisor_is_up_and_mosquitto_is_uninstalled()
       throws InterruptedException {
     service.put("host", "core-mosquitto");
     isDown = true;

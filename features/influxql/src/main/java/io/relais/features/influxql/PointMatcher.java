@@ -45,11 +45,11 @@ final class PointMatcher {
     return point -> {
       Object left = valueOf(comparison.left(), point);
       Object right = valueOf(comparison.right(), point);
-      return left != null && right != null && holds(operator, Reducer.compare(left, right));
+      return left != null && right != null && isSatisfied(operator, Reducer.compare(left, right));
     };
   }
 
-  private static boolean holds(Operator operator, int order) {
+  private static boolean isSatisfied(Operator operator, int order) {
     return switch (operator) {
       case EQUAL -> order == 0;
       case NOT_EQUAL -> order != 0;

@@ -131,7 +131,7 @@ SELECT temp FROM plant WHERE time > '2024-02-30' | '2024-02-30' is not a valid t
 SELECT temp FROM plant WHERE time > '9999-01-01' | out of range
 SELECT mean(temp) FROM plant WHERE time > 0 GROUP BY time(1ns) | buckets, and the limit is 1000000
 """)
-  void a_wrong_statement_says_what_is_wrong(String query, String error) {
+  void an_invalid_statement_returns_an_error_that_names_the_problem(String query, String error) {
     assertThat(history.query(query)).contains(error);
   }
 

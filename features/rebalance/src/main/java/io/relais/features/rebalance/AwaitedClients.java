@@ -37,9 +37,9 @@ final class AwaitedClients {
 
   private final Sessions sessions;
   // disconnect time by client ID, oldest first
-  private final Map<String, Long> sentNanos = new LinkedHashMap<>();
+  private final Map<String, Long> disconnectedNanos = new LinkedHashMap<>();
   private int clientsBefore;
-  private long lastSentNanos;
+  private long lastDisconnectNanos;
   private long lastUnsteadyNanos; // when the number of clients last differed from its old value
 
   AwaitedClients(Sessions sessions) {
@@ -49,12 +49,12 @@ final class AwaitedClients {
   /// @param clientsOfCluster the number of connected clients in the cluster before these clients
   ///   were disconnected
   void add(List<String> clientIds, int clientsOfCluster, long nowNanos) {
-    if (sentNanos.isEmpty()) {
+    if (disconnectedNanos.isEmpty()) {
       clientsBefore = clientsOfCluster;
     }
-    lastSentNanos = nowNanos;
+    lastDisconnectNanos = nowNanos;
     lastUnsteadyNanos = nowNanos;
-    clientIds.forEach(clientId -> sentNanos.putIfAbsent(clientId, nowNanos));
+    clientIds.forEach(clientId -> disconnectedNanos.putIfAbsent(clientId, nowNanos));
   }
 
   /// @param clientsOfCluster the number of clients that are now connected to the cluster
@@ -63,14 +63,14 @@ final class AwaitedClients {
       lastUnsteadyNanos = nowNanos;
     }
     boolean hasRecovered =
-        lastUnsteadyNanos - lastSentNanos < RECOVERY_TIME_MAX.toNanos()
+        lastUnsteadyNanos - lastDisconnectNanos < RECOVERY_TIME_MAX.toNanos()
             && nowNanos - lastUnsteadyNanos > STEADY_TIME_MIN.toNanos();
     Predicate<String> hasOtherId =
         clientId ->
             !sessions.isPersistent(clientId)
                 && (hasRecovered
                     || (clientsOfCluster >= clientsBefore && ASSIGNED_ID.matcher(clientId).find()));
-    sentNanos
+    disconnectedNanos
         .entrySet()
         .removeIf(
             sent ->
@@ -79,16 +79,17 @@ final class AwaitedClients {
   }
 
   boolean isEmpty() {
-    return sentNanos.isEmpty();
+    return disconnectedNanos.isEmpty();
   }
 
-  boolean hasAnyAwayFor(Duration time, long nowNanos) {
-    return sentNanos.values().stream().anyMatch(since -> nowNanos - since >= time.toNanos());
+  boolean hasAnyOfflineFor(Duration time, long nowNanos) {
+    return disconnectedNanos.values().stream()
+        .anyMatch(since -> nowNanos - since >= time.toNanos());
   }
 
   /// Returns the IDs of the awaited clients, starting with the client that has been offline the
   /// longest.
   List<String> clientIds() {
-    return List.copyOf(sentNanos.keySet());
+    return List.copyOf(disconnectedNanos.keySet());
   }
 }

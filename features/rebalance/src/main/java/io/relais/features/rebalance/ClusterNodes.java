@@ -41,11 +41,11 @@ final class ClusterNodes implements Rebalancing.Cluster {
             Boolean.class,
             Load.class,
             unused ->
-                ownLoad().orElseThrow(() -> ApiException.unavailable("This node is not ready")));
-    order = rpc.define("rebalance move", Order.class, Moved.class, this::obey);
+                localLoad().orElseThrow(() -> ApiException.unavailable("This node is not ready")));
+    order = rpc.define("rebalance move", Order.class, Moved.class, this::moveClients);
   }
 
-  private Optional<Load> ownLoad() {
+  private Optional<Load> localLoad() {
     return Optional.ofNullable(store.control())
         .filter(unused -> listeners.isReady() && store.takesClients())
         .map(
@@ -56,7 +56,7 @@ final class ClusterNodes implements Rebalancing.Cluster {
                     listeners.serving().stream().mapToInt(ServingListener::connections).sum()));
   }
 
-  private Moved obey(Order given) throws IOException {
+  private Moved moveClients(Order given) throws IOException {
     String address = given.address.isEmpty() ? null : given.address;
     try {
       return new Moved(
@@ -77,14 +77,14 @@ final class ClusterNodes implements Rebalancing.Cluster {
       throw new IOException("the leader has changed");
     }
     return Stream.concat(
-            ownLoad().stream(), load.askOthers(true, NodeRpc.LONG_TIMEOUT).answers().stream())
+            localLoad().stream(), load.askOthers(true, NodeRpc.LONG_TIMEOUT).answers().stream())
         .toList();
   }
 
   @Override
   public List<String> send(String from, String address, int clients) throws IOException {
     var given = new Order(address, clients);
-    return (from.equals(store.node()) ? obey(given) : order.ask(from, given)).clientIds;
+    return (from.equals(store.node()) ? moveClients(given) : order.ask(from, given)).clientIds;
   }
 
   @Override

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: any thread. Limits: one rebalancing at a time.
 public final class RebalanceFeature implements Feature {
   private static final String PATH = "/api/v1/cluster/rebalance";
-  private static final int USUAL_PER_SECOND = 100;
+  private static final int DEFAULT_PER_SECOND = 100;
   private static final int PER_SECOND_MAX = 10_000;
 
   public static final class Factory implements FeatureFactory<RebalanceFeature> {
@@ -58,7 +58,7 @@ public final class RebalanceFeature implements Feature {
   }
 
   private synchronized Rebalance begin(Call call) throws IOException {
-    int perSecond = call.number("perSecond", USUAL_PER_SECOND, 1, PER_SECOND_MAX);
+    int perSecond = call.number("perSecond", DEFAULT_PER_SECOND, 1, PER_SECOND_MAX);
     if (context.broker().store().control() == null) {
       throw ApiException.conflict("This is a single node. To form a cluster, set cluster.members");
     }

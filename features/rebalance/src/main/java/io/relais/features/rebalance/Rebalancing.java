@@ -64,7 +64,7 @@ final class Rebalancing {
   private boolean hasPassedTrial;
   // the underloaded nodes, with their loads before this round
   private List<Load> receivers = List.of();
-  private long lackedBefore;
+  private long previousDeficit;
   private int rounds;
   private int sent; // guarded by the lock, like the next three fields
   private boolean isRunning = true;
@@ -92,7 +92,7 @@ final class Rebalancing {
   private void advance(List<Load> loads, long nowNanos) throws IOException {
     awaited.removeReturned(total(loads), nowNanos);
     hasPassedTrial |= awaited.isEmpty() && status().sent() > 0;
-    if (awaited.hasAnyAwayFor(LOST_AFTER, nowNanos)) {
+    if (awaited.hasAnyOfflineFor(LOST_AFTER, nowNanos)) {
       stopBecauseOf(awaited.clientIds());
     } else if (!mustWait(nowNanos) && (!moves.isEmpty() || plan(loads))) {
       move(loads, nowNanos);
@@ -103,7 +103,7 @@ final class Rebalancing {
   /// must reconnect first.
   private boolean mustWait(long nowNanos) {
     return hasPassedTrial && !moves.isEmpty()
-        ? awaited.hasAnyAwayFor(LATE_AFTER, nowNanos)
+        ? awaited.hasAnyOfflineFor(LATE_AFTER, nowNanos)
         : !awaited.isEmpty();
   }
 
@@ -119,7 +119,7 @@ final class Rebalancing {
       stop(null);
       return false;
     }
-    if (arrivals(loads) * 100 < lackedBefore * GAIN_PERCENT_MIN) {
+    if (arrivals(loads) * 100 < previousDeficit * GAIN_PERCENT_MIN) {
       throw new IOException(
           "the clients are not reconnecting to the less loaded nodes; use a load balancer, or give the"
               + " clients all node addresses");
@@ -127,7 +127,7 @@ final class Rebalancing {
     if (++rounds > ROUNDS_MAX) {
       throw new IOException("the nodes are not balanced after " + ROUNDS_MAX + " rounds");
     }
-    lackedBefore = deficits.getSum();
+    previousDeficit = deficits.getSum();
     receivers = loads.stream().filter(load -> load.clients < share).toList();
     Map<String, Integer> surplus = new TreeMap<>();
     loads.forEach(load -> surplus.put(load.node, load.clients - share));

@@ -19,11 +19,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RebalancingTest implements Rebalancing.Cluster {
-  private record Return(int second, String clientId, String node) {}
+  private record Reconnect(int second, String clientId, String node) {}
 
   private final List<String> nodes = new ArrayList<>(List.of("n0", "n1", "n2"));
   private final Map<String, String> nodeByClient = new LinkedHashMap<>();
-  private final List<Return> returns = new ArrayList<>();
+  private final List<Reconnect> pendingReconnects = new ArrayList<>();
   private final Rebalancing rebalancing = new Rebalancing(this, 100);
   private int second;
 
@@ -43,13 +43,13 @@ class RebalancingTest implements Rebalancing.Cluster {
   }
 
   @Test
-  void clients_that_follow_the_reference_move_once() {
+  void clients_that_follow_the_server_reference_move_only_once() {
     assertThat(run()).isEqualTo(new Rebalance(false, 300, null));
     assertThat(loads()).extracting(Rebalancing.Load::clients).containsOnly(300);
   }
 
   @Test
-  void behind_round_robin_it_takes_more_rounds() {
+  void behind_a_round_robin_load_balancer_rebalancing_takes_more_rounds() {
     var turn = new AtomicInteger();
     choice = (_, _) -> "n" + turn.getAndIncrement() % 3;
 
@@ -59,7 +59,7 @@ class RebalancingTest implements Rebalancing.Cluster {
   }
 
   @Test
-  void clients_that_return_to_their_node_end_it_after_one_round() {
+  void rebalancing_stops_after_one_round_if_clients_return_to_their_old_node() {
     choice = (from, _) -> from;
 
     assertThat(run().problem()).contains("load balancer");
@@ -68,7 +68,7 @@ class RebalancingTest implements Rebalancing.Cluster {
   }
 
   @Test
-  void it_stops_after_three_clients_if_they_do_not_return() {
+  void rebalancing_stops_after_three_clients_if_they_do_not_reconnect() {
     reconnects = _ -> false;
 
     Rebalance result = run();
@@ -81,7 +81,7 @@ class RebalancingTest implements Rebalancing.Cluster {
   }
 
   @Test
-  void even_nodes_are_no_success_if_one_client_was_lost() {
+  void a_lost_client_is_reported_even_if_the_nodes_end_up_balanced() {
     reconnects = clientId -> !clientId.equals("n1-149");
 
     Rebalance result = run();
@@ -118,7 +118,7 @@ class RebalancingTest implements Rebalancing.Cluster {
   }
 
   @Test
-  void clients_without_a_persistent_session_are_missed_too() {
+  void lost_clients_without_a_persistent_session_are_detected_too() {
     arePersistent = false;
     reconnects = _ -> false;
 
@@ -140,7 +140,7 @@ class RebalancingTest implements Rebalancing.Cluster {
     arePersistent = false;
     reconnects = _ -> false;
     for (int i = 1; i <= 100; i++) {
-      returns.add(new Return(i * secondsBetween, "new-" + i, "n2"));
+      pendingReconnects.add(new Reconnect(i * secondsBetween, "new-" + i, "n2"));
     }
 
     assertThat(run().lost()).isEqualTo(3);
@@ -155,14 +155,14 @@ class RebalancingTest implements Rebalancing.Cluster {
     }
     nextClientId = before -> before.replace("relais-0", "relais-1");
     for (int i = 1; i <= 100; i++) {
-      returns.add(new Return(i, "new-" + i, "n" + i % 3));
+      pendingReconnects.add(new Reconnect(i, "new-" + i, "n" + i % 3));
     }
 
     assertThat(run().problem()).isNull();
   }
 
   @Test
-  void clients_that_leave_by_themselves_do_not_stop_it() {
+  void clients_that_disconnect_on_their_own_do_not_stop_rebalancing() {
     step();
     nodeByClient.remove("n1-449");
 
@@ -179,7 +179,7 @@ class RebalancingTest implements Rebalancing.Cluster {
   }
 
   @Test
-  void nearly_even_nodes_are_left_alone() {
+  void nearly_balanced_nodes_are_left_alone() {
     connect("n2", 430);
 
     assertThat(run()).isEqualTo(new Rebalance(false, 0, null));
@@ -206,7 +206,7 @@ class RebalancingTest implements Rebalancing.Cluster {
         .isGreaterThanOrEqualTo(Duration.ofSeconds(1));
     assertThat(rebalancing.status().sent() - before).isLessThanOrEqualTo(100);
     second++;
-    returns.stream()
+    pendingReconnects.stream()
         .filter(due -> due.second == second)
         .forEach(due -> nodeByClient.put(due.clientId, due.node));
   }
@@ -231,8 +231,8 @@ class RebalancingTest implements Rebalancing.Cluster {
     for (String clientId : moved) {
       nodeByClient.remove(clientId);
       if (reconnects.test(clientId)) {
-        returns.add(
-            new Return(
+        pendingReconnects.add(
+            new Reconnect(
                 second + reconnectSeconds,
                 nextClientId.apply(clientId),
                 choice.apply(from, address)));

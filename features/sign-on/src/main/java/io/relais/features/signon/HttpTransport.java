@@ -15,10 +15,10 @@ import javax.net.ssl.SSLException;
 
 /// Sends the HTTP requests of an [OidcProvider].
 ///
-/// Owner: any thread that may block. Limits: [#TIMEOUT] and [#ANSWER_BYTES_MAX] per response.
+/// Owner: any thread that may block. Limits: [#TIMEOUT] and [#RESPONSE_BYTES_MAX] per response.
 final class HttpTransport implements Transport, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final int ANSWER_BYTES_MAX = 1 << 20;
+  private static final int RESPONSE_BYTES_MAX = 1 << 20;
 
   private final HttpClient.Builder newClient;
   private final HttpClient client;
@@ -44,8 +44,8 @@ final class HttpTransport implements Transport, AutoCloseable {
       // single-use.
       HttpResponse<String> response =
           request.form() == null
-              ? WebService.fetchJson(client, url, http, TIMEOUT, ANSWER_BYTES_MAX)
-              : WebService.fetchJsonOnce(newClient, url, http, TIMEOUT, ANSWER_BYTES_MAX);
+              ? WebService.fetchJson(client, url, http, TIMEOUT, RESPONSE_BYTES_MAX)
+              : WebService.fetchJsonOnce(newClient, url, http, TIMEOUT, RESPONSE_BYTES_MAX);
       return new Transport.Response(
           response.statusCode(),
           response.body(),

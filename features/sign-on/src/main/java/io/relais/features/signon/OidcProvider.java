@@ -176,7 +176,9 @@ final class OidcProvider {
       return new Tokens(access, null, hasGroups(userInfo(subject, access)));
     } catch (ApiException e) {
       LOG.debug("UserInfo returned nothing for {}: {}", subject, e.getMessage());
-      return e instanceof ProviderEndpoints.Revoked ? null : new Tokens(access, null, true);
+      return e instanceof ProviderEndpoints.RevokedException
+          ? null
+          : new Tokens(access, null, true);
     }
   }
 
@@ -185,7 +187,7 @@ final class OidcProvider {
   /// @param onRotated receives new tokens and must store them immediately, because the old tokens
   ///   no longer work
   /// @return null if the provider still knows the user but returns no information about groups
-  /// @throws ProviderEndpoints.Revoked if the provider no longer accepts the tokens
+  /// @throws ProviderEndpoints.RevokedException if the provider no longer accepts the tokens
   @Nullable Map<String, Object> recheck(String subject, Tokens old, Consumer<Tokens> onRotated)
       throws InterruptedException {
     if (old.refresh == null) {
@@ -199,7 +201,7 @@ final class OidcProvider {
       onRotated.accept(new Tokens(null, tokens.refresh, old.giveGroups));
     }
     if (response.get("id_token") instanceof String token) {
-      return complete(about(subject, signed.idToken(token, null)), tokens.access);
+      return complete(requireSubject(subject, signed.idToken(token, null)), tokens.access);
     }
     Map<String, Object> claims = complete(Map.of("sub", subject), tokens.access);
     return old.giveGroups || hasGroups(claims) ? claims : null;
@@ -254,13 +256,13 @@ final class OidcProvider {
 
   private Map<String, Object> userInfo(String subject, String accessToken)
       throws InterruptedException {
-    return about(
+    return requireSubject(
         subject,
-        endpoints.ask(
+        endpoints.fetchJson(
             new Request(endpoints.url("userinfo_endpoint"), "Bearer " + accessToken, null)));
   }
 
-  private static Map<String, Object> about(String subject, Map<String, Object> claims) {
+  private static Map<String, Object> requireSubject(String subject, Map<String, Object> claims) {
     if (!subject.equals(claims.get("sub"))) {
       throw ApiException.unauthorized("The provider's response is for a different user");
     }
@@ -281,7 +283,8 @@ final class OidcProvider {
       String both = encode(settings.clientId()) + ":" + encode(secret); // RFC 6749, 2.3.1
       authorization = "Basic " + Base64.getEncoder().encodeToString(both.getBytes(UTF_8));
     }
-    return endpoints.ask(new Request(endpoints.url("token_endpoint"), authorization, form(fields)));
+    return endpoints.fetchJson(
+        new Request(endpoints.url("token_endpoint"), authorization, form(fields)));
   }
 
   private static String form(Map<String, String> fields) {

@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Owner: any thread that may block.
 final class ProviderEndpoints {
-  private static final Duration DISCOVERY_LIFE = Duration.ofMinutes(1);
+  private static final Duration DISCOVERY_TTL = Duration.ofMinutes(1);
 
   /// Thrown when the provider rejects a code or a token.
-  static final class Revoked extends ApiException {
-    Revoked(String reason) {
+  static final class RevokedException extends ApiException {
+    RevokedException(String reason) {
       super(401, "about:blank", "Unauthorized", reason, List.of(), unauthorized(reason).headers());
     }
   }
@@ -54,10 +54,11 @@ final class ProviderEndpoints {
 
   private Map<String, Object> metadata() throws InterruptedException {
     Discovered known = discovered;
-    if (known != null && clock.nanos() - known.nanos < DISCOVERY_LIFE.toNanos()) {
+    if (known != null && clock.nanos() - known.nanos < DISCOVERY_TTL.toNanos()) {
       return known.fields;
     }
-    Map<String, Object> fields = ask(Request.get(internal + "/.well-known/openid-configuration"));
+    Map<String, Object> fields =
+        fetchJson(Request.get(internal + "/.well-known/openid-configuration"));
     String reportedIssuer = String.valueOf(fields.get("issuer")).replaceFirst("/$", "");
     if (!issuer.equals(reportedIssuer)) {
       throw ApiException.unavailable(
@@ -110,11 +111,11 @@ final class ProviderEndpoints {
     return transport.send(Request.get(url)).location();
   }
 
-  Map<String, Object> ask(Request request) throws InterruptedException {
+  Map<String, Object> fetchJson(Request request) throws InterruptedException {
     Transport.Response response = transport.send(request);
     if (List.of(400, 401, 403, 404).contains(response.status())
         && String.valueOf(request.authorization()).startsWith("Bearer ")) {
-      throw new Revoked(
+      throw new RevokedException(
           "The provider's UserInfo endpoint rejected the access token. If the token has expired, add"
               + " offline_access to admin.oidc.scopes");
     }
@@ -128,7 +129,7 @@ final class ProviderEndpoints {
         && fields.get("error") instanceof String error
         && error.matches("\\w{1,64}")) {
       throw error.equals("invalid_grant")
-          ? new Revoked(explain(error))
+          ? new RevokedException(explain(error))
           : ApiException.unauthorized(explain(error));
     }
     if (response.status() == 429 || response.status() == 503) {

@@ -84,7 +84,7 @@ final class Rechecks implements Worker.Task {
     try {
       claims =
           provider.recheck(subject, grant.tokens(), next -> all.grants.put(id, grant.with(next)));
-    } catch (ProviderEndpoints.Revoked e) {
+    } catch (ProviderEndpoints.RevokedException e) {
       return e.getMessage();
     }
     List<String> groups = claims == null ? grant.groups() : all.groupsWithRole(claims);

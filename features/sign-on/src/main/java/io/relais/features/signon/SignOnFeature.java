@@ -100,7 +100,7 @@ public final class SignOnFeature implements Feature, SessionProvider {
             "Make the provider prompt you, even if you are already signed in there")
         .gives(SingleSignOnStart.class)
         .changes(Operation.Change.NONE)
-        .handler(call -> ask(call, oidc -> oidc.provider.start(call.flag("again"))));
+        .handler(call -> callProvider(call, oidc -> oidc.provider.start(call.flag("again"))));
     operations
         .open("POST", "/api/v1/session/sso", "Sign in with the provider's authorization code")
         .query(
@@ -116,7 +116,7 @@ public final class SignOnFeature implements Feature, SessionProvider {
   private Session signInWithCode(Call call) throws InterruptedException {
     String error = call.query("error");
     if (error != null) {
-      return ask(
+      return callProvider(
           call,
           unused -> {
             throw ApiException.unauthorized(ProviderEndpoints.explain(error));
@@ -127,10 +127,10 @@ public final class SignOnFeature implements Feature, SessionProvider {
     String code = check.present("code", given.code(), "");
     String verifier = check.present("verifier", given.verifier(), "");
     check.throwIfAny();
-    return ask(call, oidc -> oidc.sessions.open(oidc.provider.signIn(code, verifier)));
+    return callProvider(call, oidc -> oidc.sessions.open(oidc.provider.signIn(code, verifier)));
   }
 
-  private <T> T ask(Call call, Request<T> request) throws InterruptedException {
+  private <T> T callProvider(Call call, Request<T> request) throws InterruptedException {
     if (configured == null) {
       throw ApiException.notFound("This node has no single sign-on; set admin.oidc");
     }
@@ -141,7 +141,7 @@ public final class SignOnFeature implements Feature, SessionProvider {
     try {
       return request.of(configured);
     } catch (ApiException e) {
-      logSometimes(e);
+      logThrottled(e);
       throw e;
     } finally {
       waiting.giveBack(address, 1);
@@ -150,7 +150,7 @@ public final class SignOnFeature implements Feature, SessionProvider {
 
   /// Logs each distinct failure at most once per minute, because unauthenticated callers can cause
   /// failures.
-  private synchronized void logSometimes(ApiException failure) {
+  private synchronized void logThrottled(ApiException failure) {
     String reason = String.valueOf(failure.problem().detail());
     if (warnings.tryStart()) {
       logged.clear();

@@ -69,7 +69,7 @@ record SignedTokens(String clientId, ProviderEndpoints endpoints, Clock clock) {
           "it is signed with " + algorithm + "; choose RS256 at the provider");
     }
     SigningKeys published =
-        SigningKeys.parse(endpoints.ask(Transport.Request.get(endpoints.url("jwks_uri"))));
+        SigningKeys.parse(endpoints.fetchJson(Transport.Request.get(endpoints.url("jwks_uri"))));
     if (published.unreadable() > 0) {
       LOG.debug("Skipped {} damaged or unknown keys of the provider", published.unreadable());
     }

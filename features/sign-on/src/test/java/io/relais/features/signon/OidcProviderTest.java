@@ -55,13 +55,13 @@ class OidcProviderTest {
               ISSUER + "/me",
               "jwks_uri",
               ISSUER + "/keys"));
-  private final Map<String, Map<String, Object>> answers =
+  private final Map<String, Map<String, Object>> responses =
       new HashMap<>(Map.of(DISCOVERY, metadata));
   private final Map<String, Transport.Request> requests = new HashMap<>();
   private OidcProvider provider = configured("name=SSO");
   private ECKey key;
   private OidcProvider.@Nullable Tokens tokens;
-  private int failure = 502;
+  private int failureStatus = 502;
   private String accessToken = "a";
   private String redirect = "";
 
@@ -72,7 +72,7 @@ class OidcProviderTest {
   @BeforeEach
   void publishNewKey() throws JOSEException {
     key = new ECKeyGenerator(Curve.P_256).generate();
-    answers.put("/keys", new JWKSet(key).toJSONObject());
+    responses.put("/keys", new JWKSet(key).toJSONObject());
   }
 
   private OidcProvider configured(String more) {
@@ -81,16 +81,16 @@ class OidcProviderTest {
             .formatted(ISSUER, more);
     return new OidcProvider(
         requireNonNull(Configured.load("admin.oidc", keys).configuration().admin().oidc()),
-        this::answer,
+        this::respond,
         clock);
   }
 
-  private Transport.Response answer(Transport.Request request) {
+  private Transport.Response respond(Transport.Request request) {
     String path = URI.create(request.url()).getPath();
     requests.put(path, request);
-    Map<String, Object> json = answers.get(path);
+    Map<String, Object> json = responses.get(path);
     return json == null
-        ? new Transport.Response(failure, "<html>", redirect)
+        ? new Transport.Response(failureStatus, "<html>", redirect)
         : new Transport.Response(200, JSONObjectUtils.toJSONString(json), "");
   }
 
@@ -121,7 +121,7 @@ class OidcProviderTest {
     claims.put("nonce", start.url().replaceFirst(".*&nonce=(\\w+).*", "$1"));
     claims.putAll(JSONObjectUtils.parse(changes.replace('\'', '"')));
     claims.values().removeIf(Objects::isNull);
-    answers.put(
+    responses.put(
         "/token",
         Map.of("access_token", accessToken, "id_token", signing.token(JWTClaimsSet.parse(claims))));
     OidcProvider.Person person = provider.signIn("code", start.verifier());
@@ -129,7 +129,7 @@ class OidcProviderTest {
     return person.claims();
   }
 
-  private static void fails(ThrowingCallable call, int status, String expectedMessage) {
+  private static void assertFails(ThrowingCallable call, int status, String expectedMessage) {
     assertThatThrownBy(call)
         .hasMessageContaining(expectedMessage)
         .isInstanceOfSatisfying(
@@ -149,7 +149,7 @@ class OidcProviderTest {
       })
   void an_unusable_key_in_the_key_set_is_skipped(String unusable) throws Exception {
     String keys = "{\"keys\": [%s, %s]}".formatted(unusable.replace('\'', '"'), key.toPublicJWK());
-    answers.put("/keys", JSONObjectUtils.parse(keys));
+    responses.put("/keys", JSONObjectUtils.parse(keys));
 
     assertThat(signIn("{}")).containsEntry("sub", "17");
   }
@@ -166,31 +166,31 @@ class OidcProviderTest {
         "{'exp': null}",
         "{'sub': null}"
       })
-  void only_a_token_for_this_sign_in_counts(String invalidClaims) {
-    fails(() -> signIn(invalidClaims), 401, "ID token is not valid");
+  void only_an_id_token_issued_for_this_sign_in_is_accepted(String invalidClaims) {
+    assertFails(() -> signIn(invalidClaims), 401, "ID token is not valid");
   }
 
   @Test
-  void only_the_current_keys_of_the_provider_count() throws Exception {
+  void only_tokens_signed_with_a_current_key_of_the_provider_are_accepted() throws Exception {
     ECKey old = key;
     assertThat(signIn("{}")).containsEntry("sub", "17");
 
     publishNewKey();
 
     assertThat(signIn("{}")).containsEntry("sub", "17");
-    fails(() -> signIn("{}", claims -> signed(old, claims)), 401, "ID token is not valid");
-    fails(
+    assertFails(() -> signIn("{}", claims -> signed(old, claims)), 401, "ID token is not valid");
+    assertFails(
         () -> signIn("{}", claims -> new PlainJWT(claims).serialize()), 401, "no signed ID token");
   }
 
   @Test
   void missing_groups_come_from_the_user_info_of_the_same_person() throws Exception {
-    answers.put("/me", Map.of("sub", "17", "groups", "admins"));
+    responses.put("/me", Map.of("sub", "17", "groups", "admins"));
     assertThat(signIn("{'groups': null}")).containsEntry("groups", "admins");
     assertThat(sent("/me").authorization()).isEqualTo("Bearer a");
 
-    answers.put("/me", Map.of("sub", "18", "groups", "admins"));
-    fails(() -> signIn("{'groups': null}"), 401, "a different user");
+    responses.put("/me", Map.of("sub", "18", "groups", "admins"));
+    assertFails(() -> signIn("{'groups': null}"), 401, "a different user");
   }
 
   @Test
@@ -210,33 +210,34 @@ class OidcProviderTest {
   }
 
   @Test
-  void a_refused_client_is_told_which_keys_to_check() {
-    answers.put("/token", Map.of("error", "invalid_client"));
+  void the_error_for_a_refused_client_names_the_settings_to_check() {
+    responses.put("/token", Map.of("error", "invalid_client"));
 
-    fails(() -> provider.signIn("code", "verifier"), 401, "client-id and client-secret");
+    assertFails(() -> provider.signIn("code", "verifier"), 401, "client-id and client-secret");
   }
 
   @Test
-  void a_server_that_is_no_provider_or_another_one_is_named() {
+  void a_different_issuer_or_a_missing_discovery_document_is_reported() {
     metadata.put("issuer", "https://other.example.com");
-    fails(() -> provider.start(false), 503, "reports its issuer as https://other.example.com");
+    assertFails(
+        () -> provider.start(false), 503, "reports its issuer as https://other.example.com");
 
-    answers.remove(DISCOVERY);
-    fails(() -> provider.start(false), 503, "(status 502); check admin.oidc.issuer");
+    responses.remove(DISCOVERY);
+    assertFails(() -> provider.start(false), 503, "(status 502); check admin.oidc.issuer");
   }
 
   @Test
   void a_code_is_not_sent_without_tls() {
     metadata.put("token_endpoint", "http://id.example.com/token");
 
-    fails(() -> provider.signIn("code", "verifier"), 503, "token_endpoint");
+    assertFails(() -> provider.signIn("code", "verifier"), 503, "token_endpoint");
     assertThat(requests).containsOnlyKeys(DISCOVERY);
   }
 
   @Test
-  void a_thin_token_gets_the_rest_from_the_user_info() throws Exception {
+  void claims_missing_from_the_id_token_come_from_the_user_info() throws Exception {
     provider = configured("groups-claim=email");
-    answers.put(
+    responses.put(
         "/me",
         Map.of(
             "sub",
@@ -261,9 +262,9 @@ class OidcProviderTest {
     "17, grafana, true, false",
     "17, relais, false, false"
   })
-  void groups_come_from_an_access_token_only_if_it_is_of_this_sign_in(
+  void groups_come_from_an_access_token_only_if_it_belongs_to_this_sign_in(
       String subject, String client, boolean hasOwnKey, boolean counts) throws Exception {
-    answers.put("/me", Map.of("sub", "17"));
+    responses.put("/me", Map.of("sub", "17"));
     long now = clock.instant().getEpochSecond();
     accessToken =
         signed(
@@ -278,8 +279,8 @@ class OidcProviderTest {
 
   @ParameterizedTest
   @CsvSource({"login_required, true", "invalid_scope, false"})
-  void the_scope_of_another_client_is_not_asked_for(String error, boolean requestsScope)
-      throws Exception {
+  void the_groups_scope_is_not_requested_if_the_provider_refuses_it_for_this_client(
+      String error, boolean requestsScope) throws Exception {
     metadata.put("scopes_supported", List.of("groups"));
     redirect = "https://example.com/sso?error=" + error;
 
@@ -287,7 +288,7 @@ class OidcProviderTest {
   }
 
   @Test
-  void only_the_node_uses_the_inner_address() throws Exception {
+  void only_the_node_uses_the_internal_url() throws Exception {
     provider = configured("internal-url=https://inner:8443");
     signIn("{}");
 
@@ -301,29 +302,29 @@ class OidcProviderTest {
   void a_rotated_token_is_kept_although_the_next_request_fails() {
     List<OidcProvider.Tokens> rotated = new ArrayList<>();
     var old = new OidcProvider.Tokens(null, "old", false);
-    answers.put("/token", Map.of("access_token", "a", "refresh_token", "new"));
+    responses.put("/token", Map.of("access_token", "a", "refresh_token", "new"));
 
-    fails(() -> provider.recheck("17", old, rotated::add), 503, "status 502");
+    assertFails(() -> provider.recheck("17", old, rotated::add), 503, "status 502");
     assertThat(rotated).containsExactly(new OidcProvider.Tokens(null, "new", false));
 
-    answers.put("/token", Map.of("error", "invalid_grant"));
+    responses.put("/token", Map.of("error", "invalid_grant"));
     assertThatThrownBy(() -> provider.recheck("17", old, rotated::add))
-        .isInstanceOf(ProviderEndpoints.Revoked.class);
+        .isInstanceOf(ProviderEndpoints.RevokedException.class);
   }
 
   @Test
   void user_info_without_groups_counts_only_if_it_had_them_before() throws Exception {
-    answers.put("/me", Map.of("sub", "17", "groups", "staff"));
+    responses.put("/me", Map.of("sub", "17", "groups", "staff"));
     signIn("{}");
-    answers.put("/me", Map.of("sub", "17"));
+    responses.put("/me", Map.of("sub", "17"));
     assertThat(provider.recheck("17", requireNonNull(tokens), _ -> {})).containsOnlyKeys("sub");
 
     signIn("{}");
     assertThat(provider.recheck("17", requireNonNull(tokens), _ -> {})).isNull();
 
-    answers.remove("/me");
-    failure = 403;
+    responses.remove("/me");
+    failureStatus = 403;
     assertThatThrownBy(() -> provider.recheck("17", requireNonNull(tokens), _ -> {}))
-        .isInstanceOf(ProviderEndpoints.Revoked.class);
+        .isInstanceOf(ProviderEndpoints.RevokedException.class);
   }
 }

@@ -40,7 +40,7 @@ class SignOnSessionsTest {
     return new OidcProvider.Person(claims, new OidcProvider.Tokens(null, "refresh 0", false));
   }
 
-  private void pass(Duration time, Rechecks.Provider provider) throws InterruptedException {
+  private void runRechecks(Duration time, Rechecks.Provider provider) throws InterruptedException {
     var rechecks = new Rechecks(sessions, provider, Duration.ofMinutes(2), store.clock);
     Instant end = store.clock.instant().plus(time);
     while (store.clock.instant().isBefore(end)) {
@@ -59,14 +59,14 @@ class SignOnSessionsTest {
 
   @ParameterizedTest
   @MethodSource("groups")
-  void the_highest_role_counts_in_each_form_of_the_claim(Object groups) {
+  void the_highest_role_applies_for_every_form_of_the_groups_claim(Object groups) {
     assertThat(sessions.caller(signIn("ann", groups)))
         .extracting(Caller::role)
         .isEqualTo(Role.ADMINISTRATOR);
   }
 
   @Test
-  void a_person_without_a_role_is_told_why() {
+  void a_person_without_a_role_is_refused_with_the_reason() {
     assertThatThrownBy(() -> signIn("ann", List.of()))
         .hasMessageContaining("lists no group in the claim 'groups'");
     assertThatThrownBy(() -> signIn("ann", "guests"))
@@ -75,7 +75,7 @@ class SignOnSessionsTest {
   }
 
   @Test
-  void an_address_gives_a_role_only_if_it_is_verified() {
+  void an_email_address_grants_a_role_only_if_it_is_verified() {
     SignOnSessions byMail = configured("groups-claim=email operators=ann@example.com");
     assertThatThrownBy(() -> byMail.open(person(Map.of("sub", "1", "email", "ann@example.com"))))
         .hasMessageContaining("not verified");
@@ -88,7 +88,7 @@ class SignOnSessionsTest {
   }
 
   @Test
-  void a_name_is_one_line_and_never_that_of_an_account() {
+  void a_name_is_one_line_and_never_equals_a_local_account_name() {
     assertThat(sessions.caller(signIn("admin\n", "staff")))
         .extracting(Caller::name)
         .isEqualTo("admin? (SSO)");
@@ -99,7 +99,7 @@ class SignOnSessionsTest {
     String token = signIn("ann", "staff");
     assertThat(store.texts("sso-sessions").toString()).doesNotContain(token);
     assertThat(store.texts("sso-grants").toString()).doesNotContain("refresh 0");
-    pass(Duration.ofHours(8).minusMinutes(1), (_, _, _) -> null);
+    runRechecks(Duration.ofHours(8).minusMinutes(1), (_, _, _) -> null);
     store.clock.advance(Duration.ofSeconds(59));
     assertThat(sessions.caller(token)).isNotNull();
     store.clock.advance(Duration.ofSeconds(1));
@@ -110,7 +110,7 @@ class SignOnSessionsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"viewers=others", "client-id=other", "issuer=https://other.example.com"})
-  void a_session_ends_with_the_keys_that_allowed_it(String change) {
+  void a_session_ends_when_the_settings_that_allowed_it_change(String change) {
     assertThat(configured(change).caller(signIn("ann", "staff"))).isNull();
   }
 
@@ -129,17 +129,17 @@ class SignOnSessionsTest {
   }
 
   @Test
-  void a_change_at_the_provider_holds_within_minutes() throws InterruptedException {
+  void a_change_at_the_provider_takes_effect_within_minutes() throws InterruptedException {
     List<String> tokens =
         Stream.of("ann", "bob", "eve").map(name -> signIn(name, "admins")).toList();
 
-    pass(
+    runRechecks(
         Duration.ofMinutes(3),
         (subject, _, _) ->
             switch (subject) {
               case "ann" -> Map.of("groups", "staff");
               case "bob" -> Map.of();
-              default -> throw new ProviderEndpoints.Revoked("gone");
+              default -> throw new ProviderEndpoints.RevokedException("gone");
             });
 
     assertThat(tokens.stream().map(sessions::caller).filter(Objects::nonNull).map(Caller::role))
@@ -148,7 +148,8 @@ class SignOnSessionsTest {
   }
 
   @Test
-  void a_session_outlasts_a_short_outage_and_rests_during_a_long_one() throws InterruptedException {
+  void a_session_survives_a_short_outage_and_is_suspended_during_a_long_one()
+      throws InterruptedException {
     String token = signIn("ann", "staff");
     List<OidcProvider.Tokens> used = new ArrayList<>();
     Rechecks.Provider failing =
@@ -158,21 +159,22 @@ class SignOnSessionsTest {
           throw ApiException.unavailable("502");
         };
 
-    pass(Duration.ofMinutes(16), failing);
+    runRechecks(Duration.ofMinutes(16), failing);
     assertThat(sessions.caller(token)).isNotNull();
-    pass(Duration.ofMinutes(1), failing);
+    runRechecks(Duration.ofMinutes(1), failing);
     assertThat(sessions.caller(token)).isNull();
-    pass(Duration.ofMinutes(1), (_, _, _) -> null);
+    runRechecks(Duration.ofMinutes(1), (_, _, _) -> null);
 
     assertThat(sessions.caller(token)).isNotNull();
     assertThat(used).hasSize(30).doesNotHaveDuplicates();
   }
 
   @Test
-  void a_check_does_not_bring_back_who_signs_out_meanwhile() throws InterruptedException {
+  void a_recheck_does_not_restore_a_session_that_is_signed_out_meanwhile()
+      throws InterruptedException {
     String token = signIn("ann", "staff");
 
-    pass(
+    runRechecks(
         Duration.ofMinutes(3),
         (_, _, _) -> {
           sessions.end(store.texts("sso-sessions").firstKey());

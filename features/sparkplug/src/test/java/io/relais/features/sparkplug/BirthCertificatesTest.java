@@ -42,7 +42,7 @@ class BirthCertificatesTest {
   }
 
   @Test
-  void a_birth_below_a_prefix_that_is_no_mount_point_gets_no_certificate() {
+  void a_birth_under_a_prefix_that_is_not_a_mount_point_gets_no_certificate() {
     Message birth = Message.of("garage/" + TOPIC, new byte[] {1}, 1, false);
 
     assertThat(copier.copy(birth, new LocalName(null, birth.topic()), true)).isNull();

@@ -45,7 +45,7 @@ final class BoardEndpoints {
   private static final int TILES_MAX = 1_000;
   private static final int LIST_MAX = 16;
   private static final String BOARD = "/api/v1/boards/{name}";
-  private static final String CURVES_IS =
+  private static final String CURVES_DESCRIPTION =
       "`false` leaves out charts and sparklines, which makes the request cheap enough to repeat every second. Default: `true`";
   static final String START = "start";
 
@@ -85,7 +85,7 @@ final class BoardEndpoints {
         .handler(call -> Pages.of(boards.ids(), call, this::find));
     operations
         .get(BOARD, Role.VIEWER, "Show a board with its values")
-        .query("curves", boolean.class, CURVES_IS)
+        .query("curves", boolean.class, CURVES_DESCRIPTION)
         .gives(BoardValues.class)
         .handler(
             call ->
@@ -120,7 +120,7 @@ final class BoardEndpoints {
             "GET",
             "/api/v1/wall",
             "Show a shared board, using its link's token as the bearer token")
-        .query("curves", boolean.class, CURVES_IS)
+        .query("curves", boolean.class, CURVES_DESCRIPTION)
         .gives(BoardValues.class)
         .handler(this::wall);
   }

@@ -49,7 +49,7 @@ final class DeviceRuleStore {
   /// validates it.
   ///
   /// @param sinks see [DeviceSinks#usable]
-  boolean takes(Rule rule, Set<String> sinks) {
+  boolean accepts(Rule rule, Set<String> sinks) {
     return store.hasFormat(rule.to().size() == 1 ? ClusterFormats.FOURTH : ClusterFormats.FIFTH)
         && rule.to().contains(Rule.HISTORY)
         && rule.to().stream().allMatch(to -> to.equals(Rule.HISTORY) || sinks.contains(to))

@@ -43,7 +43,7 @@ record HistoryDeletionEndpoints(Telemetry telemetry, Store store, AuditLog audit
             "/api/v1/history/measurements/{name}",
             Role.ADMINISTRATOR,
             "Delete a measurement from the history, or some of its series")
-        .query("tag", String[].class, HistoryEndpoints.TAG_IS)
+        .query("tag", String[].class, HistoryEndpoints.TAG_DESCRIPTION)
         .of(new NodeScope.OnAll(this::goesThroughLog))
         .does(call -> run(() -> deleteSeries(call)));
     operations
@@ -52,7 +52,7 @@ record HistoryDeletionEndpoints(Telemetry telemetry, Store store, AuditLog audit
         .query("measurement", String.class, "The name of the rule")
         .requires("measurement")
         .query("field", String.class, "Only the values of this field; default: all fields")
-        .query("tag", String[].class, HistoryEndpoints.TAG_IS)
+        .query("tag", String[].class, HistoryEndpoints.TAG_DESCRIPTION)
         .query(
             "from",
             String.class,

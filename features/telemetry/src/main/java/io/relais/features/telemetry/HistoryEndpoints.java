@@ -50,17 +50,17 @@ import tools.jackson.databind.node.JsonNodeFactory;
 /// The REST endpoints that read the telemetry history. Every node has the complete history, so the
 /// node that receives a request serves it.
 final class HistoryEndpoints {
-  static final String TAG_IS =
+  static final String TAG_DESCRIPTION =
       "Only series with this tag, like `site:lyon`. Repeat it for other tags, or for more values of the"
           + " same tag";
-  private static final String FORMAT_IS = "`csv` (default) or `parquet`";
-  private static final String RAW_IS =
+  private static final String FORMAT_DESCRIPTION = "`csv` (default) or `parquet`";
+  private static final String RAW_DESCRIPTION =
       "Whether CSV contains strings unchanged, even if a spreadsheet would run them as formulas";
 
   private static final Pattern CALENDAR_STEP = Pattern.compile("(\\d{1,2})(mo|y)");
 
-  private interface Asking<T extends @Nullable Object> {
-    T ask(Queries queries) throws IOException;
+  private interface QueryTask<T extends @Nullable Object> {
+    T runQuery(Queries queries) throws IOException;
   }
 
   private final Telemetry telemetry;
@@ -99,8 +99,8 @@ final class HistoryEndpoints {
                 "/api/v1/history/export",
                 Role.VIEWER,
                 "Download the values of a field, or all points if no field is given"))
-        .query("format", String.class, FORMAT_IS)
-        .query("raw", boolean.class, RAW_IS)
+        .query("format", String.class, FORMAT_DESCRIPTION)
+        .query("raw", boolean.class, RAW_DESCRIPTION)
         .query(
             "localTime",
             boolean.class,
@@ -125,8 +125,8 @@ final class HistoryEndpoints {
             "Download the result of one SELECT statement")
         .readOnly()
         .requiresUnscopedKey()
-        .query("format", String.class, FORMAT_IS)
-        .query("raw", boolean.class, RAW_IS)
+        .query("format", String.class, FORMAT_DESCRIPTION)
+        .query("raw", boolean.class, RAW_DESCRIPTION)
         .takes(SqlQuery.class)
         .givesOther("application/octet-stream")
         .does(this::exportSql);
@@ -134,7 +134,7 @@ final class HistoryEndpoints {
 
   private static Operations.Draft ofSeries(Operations.Draft call) {
     return call.query("measurement", String.class, "Only series of this measurement")
-        .query("tag", String[].class, TAG_IS)
+        .query("tag", String[].class, TAG_DESCRIPTION)
         .query(
             "filter",
             String.class,
@@ -145,7 +145,7 @@ final class HistoryEndpoints {
     return call.query("measurement", String.class, "The name of the rule")
         .requires("measurement")
         .query("field", String.class, "The name of the field")
-        .query("tag", String[].class, TAG_IS)
+        .query("tag", String[].class, TAG_DESCRIPTION)
         .query(
             "from",
             String.class,
@@ -172,9 +172,9 @@ final class HistoryEndpoints {
             "Whether each series begins with its last value before the range");
   }
 
-  private <T extends @Nullable Object> T ask(Asking<T> task) {
+  private <T extends @Nullable Object> T runQuery(QueryTask<T> task) {
     try {
-      return task.ask(telemetry.queries());
+      return task.runQuery(telemetry.queries());
     } catch (QueryException e) {
       throw ApiException.badRequest(String.valueOf(e.getMessage()));
     } catch (IOException e) {
@@ -199,7 +199,8 @@ final class HistoryEndpoints {
 
   private NavigableMap<String, Measurement> byName() {
     var all = new TreeMap<String, Measurement>(String.CASE_INSENSITIVE_ORDER);
-    ask(Queries::measurements).forEach(measurement -> all.put(measurement.name(), measurement));
+    runQuery(Queries::measurements)
+        .forEach(measurement -> all.put(measurement.name(), measurement));
     return all;
   }
 
@@ -228,7 +229,7 @@ final class HistoryEndpoints {
     record Found(String measurement, Series series) {}
     String[] after = Objects.requireNonNullElse(call.cursor(), "").split("/", 2);
     String requested = Objects.requireNonNullElse(call.query("measurement"), "");
-    Predicate<String> containsText = call.holding("filter");
+    Predicate<String> containsText = call.substringFilter("filter");
     TagFilter tags = tags(call);
     flush(requested);
     List<Found> found =
@@ -265,7 +266,7 @@ final class HistoryEndpoints {
   /// Returns the latest values of the measurements. It reads the unwritten points first, so that no
   /// point is missed while the history is writing it.
   LatestReadings latestReadings(Set<String> measurements) {
-    return ask(
+    return runQuery(
         queries ->
             new LatestReadings(
                 telemetry.unwrittenPoints(measurements::contains), queries.measurements()));
@@ -378,7 +379,7 @@ final class HistoryEndpoints {
     Instant upTo =
         // read before the query, so that the response is complete up to this time
         telemetry.upTo(query.measurement());
-    var found = ask(queries -> queries.curves(query));
+    var found = runQuery(queries -> queries.curves(query));
     return new Curves(
         found.series().stream()
             .map(curve -> new Curves.Curve(curve.tags(), curve.points()))
@@ -408,7 +409,7 @@ final class HistoryEndpoints {
 
   private SqlResult sql(Call call) {
     flush("");
-    Rows found = ask(queries -> queries.sql(statement(call)));
+    Rows found = runQuery(queries -> queries.sql(statement(call)));
     return new SqlResult(found.columns(), found.rows(), found.truncated());
   }
 
@@ -425,7 +426,7 @@ final class HistoryEndpoints {
     send(
         call,
         query.measurement().replaceAll("[^\\w-]", "_"),
-        ask(
+        runQuery(
             queries ->
                 hasLocalTimes
                     ? queries.exportWithLocalTimes(query, format)
@@ -434,7 +435,7 @@ final class HistoryEndpoints {
 
   private void exportSql(Call call) throws IOException {
     flush("");
-    send(call, "history", ask(queries -> queries.export(statement(call), format(call))));
+    send(call, "history", runQuery(queries -> queries.export(statement(call), format(call))));
   }
 
   private static ExportFormat format(Call call) {

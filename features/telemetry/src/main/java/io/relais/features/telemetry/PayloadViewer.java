@@ -43,7 +43,8 @@ final class PayloadViewer implements MessageInspector.Viewer {
       return null;
     }
     try {
-      Decoded decoded = decoder(message.topic()).reveal(Arrival.now(message, births::current));
+      Decoded decoded =
+          decoder(message.topic()).decodeForDisplay(Arrival.now(message, births::current));
       return decoded == null ? null : new View(Trees.json(decoded.tree()), decoded.format().word());
     } catch (Unreadable e) {
       return null; // the reason appears in the rule's list of failures

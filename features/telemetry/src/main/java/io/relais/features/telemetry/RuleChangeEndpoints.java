@@ -310,7 +310,7 @@ public final class RuleChangeEndpoints implements DeviceRuleEditor {
             });
     if (isOfDevice
         && !rule.isDatabase()
-        && deviceRules.takes(rule, sinks())
+        && deviceRules.accepts(rule, sinks())
         && running.configuration().telemetry().history() != null) {
       JsonNode before = deviceRules.get(name);
       deviceRules.put(name, setting);

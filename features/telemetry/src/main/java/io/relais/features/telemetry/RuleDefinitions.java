@@ -67,7 +67,7 @@ final class RuleDefinitions {
         type,
         field -> {
           Object value =
-              written(field.getGenericType(), values.get(field.getName().replace("Seconds", "")));
+              toApi(field.getGenericType(), values.get(field.getName().replace("Seconds", "")));
           // Clients of earlier releases reject unknown fields, so newer fields are omitted if they
           // are unused.
           boolean isNewer = field.getAccessor().isAnnotationPresent(JsonInclude.class);
@@ -75,7 +75,7 @@ final class RuleDefinitions {
         });
   }
 
-  private static @Nullable Object written(Type targetType, @Nullable Object value) {
+  private static @Nullable Object toApi(Type targetType, @Nullable Object value) {
     return switch (value) {
       case Duration duration -> duration.toSeconds();
       case ZoneId zone -> zone.getId();
@@ -85,10 +85,10 @@ final class RuleDefinitions {
       case String text when targetType.equals(JsonNode.class) ->
           JsonNodeFactory.instance.stringNode(text);
       case Record part -> definition((Class<?>) targetType, Conversion.components(part));
-      case Map<?, ?> pairs -> written(pairs);
+      case Map<?, ?> pairs -> toApi(pairs);
       case List<?> items -> {
         Type element = ((ParameterizedType) targetType).getActualTypeArguments()[0];
-        yield items.stream().map(item -> written(element, item)).toList();
+        yield items.stream().map(item -> toApi(element, item)).toList();
       }
       case null, default -> value;
     };
@@ -96,7 +96,7 @@ final class RuleDefinitions {
 
   /// Formats a map as strings. Number mappings like `ON=1` keep their order. Tags like `site:lyon`
   /// are unordered, so they are sorted.
-  private static List<String> written(Map<?, ?> pairs) {
+  private static List<String> toApi(Map<?, ?> pairs) {
     List<String> numbers = new ArrayList<>();
     List<String> tags = new ArrayList<>();
     pairs.forEach(

@@ -127,7 +127,7 @@ final class RulePreviews {
     for (int bytes = 0; shown.size() < outputs.size() && bytes < PUBLISHED_BYTES_MAX; ) {
       var message = outputs.get(shown.size()).message();
       Payloads.EncodedPayload payload =
-          Payloads.tell(
+          Payloads.encode(
               Arrays.copyOf(
                   message.payload(), Math.min(PUBLISHED_BYTES_MAX, message.payload().length)));
       shown.add(new RulePreview.Published(message.topic(), payload.payload(), payload.encoding()));

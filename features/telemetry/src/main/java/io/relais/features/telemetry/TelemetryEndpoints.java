@@ -63,7 +63,7 @@ record TelemetryEndpoints(
             Role.VIEWER,
             "List the history and the other sinks with their counters")
         .givesPageOf(TelemetrySink.class)
-        .of(NodeScope.listed(TelemetrySink.class, (all, unused) -> onceEach(all)))
+        .of(NodeScope.listed(TelemetrySink.class, (all, unused) -> mergeSinks(all)))
         .handler(unused -> sinks());
     operations
         .post(
@@ -79,7 +79,7 @@ record TelemetryEndpoints(
 
   private Items<TelemetrySink> sinks() {
     telemetry.flushAll(unused -> true);
-    return new Items<>(telemetry.sinks().stream().map(this::told).toList(), null);
+    return new Items<>(telemetry.sinks().stream().map(this::describe).toList(), null);
   }
 
   private Items<TelemetryRule> rules(Call call) {
@@ -93,10 +93,10 @@ record TelemetryEndpoints(
             status ->
                 (name != null && !status.rule().name().equals(name))
                     || (topic != null && !NamedFilter.of(status.rule()).matches(topic)));
-    return Pages.of(all.navigableKeySet(), call, key -> told(requireNonNull(all.get(key))));
+    return Pages.of(all.navigableKeySet(), call, key -> describe(requireNonNull(all.get(key))));
   }
 
-  private TelemetryRule told(RuleStatus status) {
+  private TelemetryRule describe(RuleStatus status) {
     String name = status.rule().name();
     LastError error = status.errors().last();
     return new TelemetryRule(
@@ -126,7 +126,7 @@ record TelemetryEndpoints(
     return FailureEndpoints.toApi(rule.errors().unread());
   }
 
-  private TelemetrySink told(SinkStatus status) {
+  private TelemetrySink describe(SinkStatus status) {
     LastError error = status.lastError();
     return new TelemetrySink(
         status.name(),
@@ -147,7 +147,7 @@ record TelemetryEndpoints(
 
   /// Merges the nodes' lists into the history of every node, plus the other sinks as the leader
   /// reports them.
-  private List<TelemetrySink> onceEach(List<TelemetrySink> all) {
+  private List<TelemetrySink> mergeSinks(List<TelemetrySink> all) {
     ClusterView cluster = store.cluster();
     String leader = cluster == null ? null : cluster.leader();
     Map<String, TelemetrySink> chosen = new TreeMap<>();

@@ -106,7 +106,7 @@ class BoardReaderTest {
   }
 
   @Test
-  void the_sparkline_of_a_state_has_no_means() {
+  void the_sparkline_of_a_state_shows_last_values_instead_of_means() {
     aggregates = Map.of("mean", 0.4, "last", 1.0);
     report(1, 1);
 

@@ -16,8 +16,8 @@ class DeviceRuleStoreTest {
 
   @Test
   void a_rule_with_an_unknown_sink_is_left_to_the_configuration() {
-    assertThat(store.takes(withSink, Set.of("influx"))).isTrue();
-    assertThat(store.takes(withSink, Set.of("postgres"))).isFalse();
+    assertThat(store.accepts(withSink, Set.of("influx"))).isTrue();
+    assertThat(store.accepts(withSink, Set.of("postgres"))).isFalse();
   }
 
   @Test
@@ -27,6 +27,6 @@ class DeviceRuleStoreTest {
     store.putSinkTags(Map.of("lamp", Map.of("device", "Lamp")));
 
     assertThat(store.sinkTags()).isEmpty();
-    assertThat(store.takes(withSink, Set.of("influx"))).isFalse();
+    assertThat(store.accepts(withSink, Set.of("influx"))).isFalse();
   }
 }

@@ -22,7 +22,7 @@ class RuleConditionsTest {
 
   @ParameterizedTest
   @CsvSource({"Hot, phone, Hot (attic), K, 300", "Quiet, mail, Quiet, , 3600"})
-  void a_title_has_only_the_tags_that_tell_its_series_apart(
+  void a_title_has_only_the_tags_that_distinguish_its_series(
       String name, String channel, String title, String unit, long seconds) {
     var found =
         requireNonNull(

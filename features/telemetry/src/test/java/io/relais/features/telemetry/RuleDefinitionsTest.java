@@ -16,7 +16,7 @@ import tools.jackson.databind.JsonNode;
 
 class RuleDefinitionsTest {
   @Test
-  void the_parsed_rule_and_the_api_have_the_keys_of_the_configuration() {
+  void the_parsed_rule_and_the_api_have_the_same_settings_as_the_configuration() {
     List<String> keys = keys("", TelemetryRuleConfiguration.class);
 
     assertThat(keys("", RuleDefinition.class)).as("RuleDefinition").hasSameElementsAs(keys);
@@ -27,7 +27,7 @@ class RuleDefinitionsTest {
   }
 
   @Test
-  void a_rule_comes_back_as_it_was_given() {
+  void a_rule_definition_survives_a_round_trip() {
     String rule =
         """
         {"filter": "plant/{site}", "to": ["history", "cloud"], "retentionSeconds": 60,
@@ -50,7 +50,7 @@ class RuleDefinitionsTest {
   }
 
   @Test
-  void defaults_are_shown_only_for_fields_that_the_first_clients_know() {
+  void defaults_are_shown_only_for_fields_that_the_earliest_api_clients_know() {
     String definition =
         """
         {"filter": "a", "fields": [{"from": "t"}], "alarms": [{"name": "off", "silenceSeconds": 9}]}

@@ -38,7 +38,7 @@ final class EventQueue {
   /// Assigns numbers to the newly arrived events, and discards duplicates.
   void collect() {
     for (Occurrence occurrence = arrived.poll(); occurrence != null; occurrence = arrived.poll()) {
-      if (occurrence.isRepetition()) {
+      if (occurrence.isDuplicate()) {
         release(occurrence);
       } else {
         numbered.put(end++, occurrence);

@@ -41,7 +41,7 @@ final class Occurrence {
 
   /// Whether this event is a duplicate. A message is queued once per matching filter, and only the
   /// first filter's copy counts.
-  boolean isRepetition() {
+  boolean isDuplicate() {
     return earlierFilters.stream().anyMatch(filter -> Topics.matches(filter, message.topic()));
   }
 

@@ -133,7 +133,7 @@ public final class Webhook implements AutoCloseable {
         open(latestSettings);
       }
       Duration pause = sender.step();
-      outage.see(problem());
+      outage.update(problem());
       return pause;
     }
 

@@ -23,7 +23,7 @@ record WebhookEndpoints(Webhooks webhooks, String node, AuditLog audit, Clock cl
         .get("/api/v1/webhooks", Role.VIEWER, "List webhooks with their status")
         .givesPageOf(io.relais.api.Webhook.class)
         .of(NodeScope.listed(io.relais.api.Webhook.class))
-        .handler(call -> new Items<>(webhooks.all().stream().map(this::told).toList(), null));
+        .handler(call -> new Items<>(webhooks.all().stream().map(this::describe).toList(), null));
     operations
         .post(
             "/api/v1/webhooks/{name}/test",
@@ -49,7 +49,7 @@ record WebhookEndpoints(Webhooks webhooks, String node, AuditLog audit, Clock cl
     return Probe.timed(clock, webhook::test);
   }
 
-  private io.relais.api.Webhook told(Webhook webhook) {
+  private io.relais.api.Webhook describe(Webhook webhook) {
     WebhookState state = webhook.state();
     return new io.relais.api.Webhook(
         webhook.settings().name(),

@@ -138,7 +138,7 @@ final class WebhookSender {
     Verdict verdict = delivery.onAnswer(send, answer);
     switch (verdict) {
       case KEEP -> onFailure(send.purpose());
-      case SKIP -> onSkipped(events.getFirst(), ((Answer.Failure) answer).why());
+      case SKIP -> onSkipped(events.getFirst(), ((Answer.Failure) answer).reason());
       case SETTLE -> {
         tally.sent.addAndGet((long) events.size() - refusals.size());
         refusals.forEach((event, reason) -> onDropped(event, reason, tally.refused));

@@ -71,7 +71,7 @@ final class Webhooks implements AutoCloseable {
   /// started.
   ///
   /// @throws IOException if a file cannot be used. The message names the file
-  static List<Webhook> make(
+  static List<Webhook> create(
       List<WebhookConfiguration> configured, Map<String, TenantConfiguration> tenants, Clock clock)
       throws IOException {
     List<Webhook> webhooks = new ArrayList<>();

@@ -33,7 +33,7 @@ public final class WebhooksFeature implements Feature, EntryTester {
     public Map<String, FileCheck.Reading> files(Configuration configuration) {
       return Map.of(
           "webhooks",
-          () -> Webhooks.make(configuration.webhooks(), configuration.tenants(), Clock.SYSTEM));
+          () -> Webhooks.create(configuration.webhooks(), configuration.tenants(), Clock.SYSTEM));
     }
   }
 
@@ -57,7 +57,7 @@ public final class WebhooksFeature implements Feature, EntryTester {
   @Override
   public Runnable reconfigure(Configuration next) throws IOException {
     List<Webhook> configured =
-        isIsolated ? List.of() : Webhooks.make(next.webhooks(), next.tenants(), clock);
+        isIsolated ? List.of() : Webhooks.create(next.webhooks(), next.tenants(), clock);
     return () -> webhooks.change(configured);
   }
 
@@ -75,7 +75,7 @@ public final class WebhooksFeature implements Feature, EntryTester {
   @Override
   public @Nullable String test(Object entry) throws IOException, InterruptedException {
     return entry instanceof WebhookConfiguration keys
-        ? Webhooks.make(List.of(keys), Map.of(), clock).getFirst().test()
+        ? Webhooks.create(List.of(keys), Map.of(), clock).getFirst().test()
         : null;
   }
 

@@ -28,7 +28,7 @@ class WebhookSenderTest {
   private final EventQueue queue = new EventQueue();
   private final WebhookSender.Tally tally = new WebhookSender.Tally(clock);
   private final List<List<Integer>> requests = new ArrayList<>();
-  private final List<Integer> taken = new ArrayList<>();
+  private final List<Integer> accepted = new ArrayList<>();
   private ToIntFunction<List<Integer>> status =
       events -> events.stream().anyMatch(n -> n < 0) ? 400 : 204;
   private Duration retryAfter = Duration.ZERO;
@@ -72,7 +72,7 @@ class WebhookSenderTest {
     if (code != 204) {
       throw new IOException("status " + code);
     }
-    taken.addAll(numbers);
+    accepted.addAll(numbers);
     return Bisector.Stored.ALL;
   }
 
@@ -107,7 +107,7 @@ class WebhookSenderTest {
   }
 
   @Test
-  void a_batch_leaves_when_it_is_full_or_its_time_is_over() throws Exception {
+  void a_batch_is_sent_when_it_is_full_or_its_delay_has_passed() throws Exception {
     assertThat(sender.step()).isEqualTo(Worker.UNTIL_WOKEN);
     offer(0, 99);
     assertThat(sender.step()).isEqualTo(Duration.ofSeconds(1));
@@ -117,7 +117,7 @@ class WebhookSenderTest {
     clock.advance(sender.step());
     assertThat(requests).containsExactly(numbers(100));
     sender.step();
-    assertThat(taken).isEqualTo(numbers(101));
+    assertThat(accepted).isEqualTo(numbers(101));
   }
 
   @ParameterizedTest
@@ -128,7 +128,7 @@ class WebhookSenderTest {
     offer(-1, 0);
     offer(450, 999);
     runTwoMinutes();
-    assertThat(taken).isEqualTo(numbers(999));
+    assertThat(accepted).isEqualTo(numbers(999));
     assertThat(tally.sent).hasValue(999);
     assertThat(failures()).containsExactly("-1 refused: status " + code);
     assertThat(tally.failures.skip(1)).isFalse();
@@ -142,7 +142,7 @@ class WebhookSenderTest {
     assertThat(sender.problem()).isEqualTo("status 400");
     status = _ -> 204;
     runTwoMinutes();
-    assertThat(taken).isEqualTo(numbers(230));
+    assertThat(accepted).isEqualTo(numbers(230));
     assertThat(sender.problem()).isNull();
   }
 
@@ -150,7 +150,7 @@ class WebhookSenderTest {
   void a_good_event_is_found_behind_more_than_a_batch_of_bad_ones() throws Exception {
     offer(-210, 5);
     runTwoMinutes();
-    assertThat(taken).isEqualTo(numbers(5));
+    assertThat(accepted).isEqualTo(numbers(5));
     assertThat(tally.refused).hasValue(210);
     assertThat(queue.size()).isZero();
   }
@@ -162,12 +162,12 @@ class WebhookSenderTest {
     assertThat(tally.refused).hasValue(101);
     offer(0, 1);
     runTwoMinutes();
-    assertThat(taken).containsExactly(0);
+    assertThat(accepted).containsExactly(0);
     assertThat(tally.refused).hasValue(QUEUE_EVENTS);
   }
 
   @Test
-  void a_skip_drops_the_event_that_makes_the_batch_fail_and_none_of_a_later_outage()
+  void a_skip_drops_the_event_that_fails_the_batch_but_nothing_in_a_later_outage()
       throws Exception {
     status = events -> events.contains(-1) ? 500 : 204;
     offer(0, 2);
@@ -178,13 +178,13 @@ class WebhookSenderTest {
     runTwoMinutes();
     offer(-1, 0);
     runTwoMinutes();
-    assertThat(taken).isEqualTo(numbers(3));
+    assertThat(accepted).isEqualTo(numbers(3));
     assertThat(failures()).containsExactly("-1 skipped: status 500");
     assertThat(tally.failed).hasValue(1);
   }
 
   @Test
-  void the_parts_of_a_batch_that_were_taken_are_not_repeated() throws Exception {
+  void the_accepted_parts_of_a_batch_are_not_resent() throws Exception {
     status =
         events -> {
           if (events.size() > 10) {
@@ -194,7 +194,7 @@ class WebhookSenderTest {
         };
     offer(0, 40);
     runTwoMinutes();
-    assertThat(taken).isEqualTo(numbers(40));
+    assertThat(accepted).isEqualTo(numbers(40));
     assertThat(tally.sent).hasValue(40);
     assertThat(tally.retries).hasValue(1);
   }
@@ -207,7 +207,7 @@ class WebhookSenderTest {
       offer(n, n + 1);
       runTwoMinutes();
     }
-    assertThat(taken).containsExactly(0, 2);
+    assertThat(accepted).containsExactly(0, 2);
     assertThat(tally.retries).hasValue(4);
     assertThat(tally.failed).hasValue(1);
     assertThat(String.valueOf(tally.lastError)).contains("status 503, after 3 attempts");
@@ -224,16 +224,16 @@ class WebhookSenderTest {
   }
 
   @Test
-  void new_settings_do_not_repeat_what_has_overtaken_refused_events() throws Exception {
+  void new_settings_do_not_resend_events_that_overtook_refused_events() throws Exception {
     offer(-100, 101);
     for (int i = 0; i < 3; i++) {
       sender.step();
       clock.advance(Duration.ofSeconds(1));
     }
-    assertThat(taken).isEqualTo(numbers(100));
+    assertThat(accepted).isEqualTo(numbers(100));
     sender = sender(0);
     runTwoMinutes();
-    assertThat(taken).isEqualTo(numbers(101));
+    assertThat(accepted).isEqualTo(numbers(101));
     assertThat(tally.refused).hasValue(100);
   }
 
@@ -243,10 +243,10 @@ class WebhookSenderTest {
     ToIntFunction<List<Integer>> working = status;
     offer(-100, 0);
     runTwoMinutes();
-    status = events -> taken.isEmpty() ? working.applyAsInt(events) : 503;
+    status = events -> accepted.isEmpty() ? working.applyAsInt(events) : 503;
     offer(0, 1);
     runTwoMinutes();
-    assertThat(taken).containsExactly(0);
+    assertThat(accepted).containsExactly(0);
 
     status = working;
     sender = sender(0);
@@ -254,14 +254,14 @@ class WebhookSenderTest {
     offer(1, 3);
     runTwoMinutes();
 
-    assertThat(taken).isEqualTo(numbers(3));
+    assertThat(accepted).isEqualTo(numbers(3));
     assertThat(tally.sent).hasValue(3);
     assertThat(tally.refused).hasValue(100);
     assertThat(tally.failed).hasValue(0);
   }
 
   @Test
-  void a_service_that_asks_for_a_pause_gets_it() throws Exception {
+  void the_retry_waits_for_the_pause_that_the_service_requests() throws Exception {
     status = _ -> requests.size() == 1 ? 429 : 204;
     retryAfter = Duration.ofMinutes(3);
     offer(0, 1);
@@ -270,7 +270,7 @@ class WebhookSenderTest {
     assertThat(requests).hasSize(1);
     runTwoMinutes();
 
-    assertThat(taken).containsExactly(0);
+    assertThat(accepted).containsExactly(0);
   }
 
   @Test
@@ -287,7 +287,7 @@ class WebhookSenderTest {
     status = _ -> 204;
     runTwoMinutes();
 
-    assertThat(taken).isEqualTo(numbers(240));
+    assertThat(accepted).isEqualTo(numbers(240));
   }
 
   @Test
@@ -301,7 +301,7 @@ class WebhookSenderTest {
         };
     offer(-1, 2);
     runTwoMinutes();
-    assertThat(taken).isEqualTo(numbers(2));
+    assertThat(accepted).isEqualTo(numbers(2));
     assertThat(tally.failed).hasValue(1);
   }
 }

@@ -69,7 +69,8 @@ public record Bridge(
   @Override
   public void prepare(ConnectorThread thread) throws IOException, InterruptedException {
     new BridgeConnection(this, thread, new BrokerQuirks(thread.name())).prepare();
-    LocalState.tell(this, thread, false); // after a crash, the retained state may still be 1
+    // after a crash, the retained state may still be 1
+    LocalState.publishState(this, thread, false);
   }
 
   @Override
@@ -83,7 +84,7 @@ public record Bridge(
     try {
       new BridgeConnection(this, thread, quirks).run();
     } finally {
-      LocalState.tell(this, thread, false);
+      LocalState.publishState(this, thread, false);
     }
   }
 

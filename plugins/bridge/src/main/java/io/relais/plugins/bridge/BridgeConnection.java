@@ -48,7 +48,7 @@ final class BridgeConnection {
   private static final int MANY_RETAINED = 500;
 
   /// Thrown to close a healthy connection in an orderly way.
-  private static final class Over extends IOException {}
+  private static final class OrderlyCloseException extends IOException {}
 
   private final Bridge bridge;
   private final Clock clock;
@@ -86,7 +86,7 @@ final class BridgeConnection {
     try (MqttLink local = connectLocal(1)) {
       links = List.of(local);
       local.listen(unused -> {});
-      subscribeHere(local, unused -> Filters.NEVER).unsubscribeOthers(before.keySet());
+      subscribeLocally(local, unused -> Filters.NEVER).unsubscribeOthers(before.keySet());
       local.disconnect();
     }
   }
@@ -101,10 +101,10 @@ final class BridgeConnection {
           new Dialer(
                   bridge,
                   connectPacket(windowIn),
-                  packetBytesHere() + (1 << 17),
+                  localPacketBytesMax() + (1 << 17),
                   thread.name(),
                   thread::isActive,
-                  !quirks.isWary())
+                  !quirks.sendsOneAtATime())
               .dial();
     } catch (IOException e) {
       quirks.forget();
@@ -116,7 +116,8 @@ final class BridgeConnection {
             Math.min(bridge.window(), thread.broker().settings().limits().maxInflight()),
             line.link().limit(Property.RECEIVE_MAXIMUM, bridge.window()));
     try (MqttLink remote = line.link();
-        MqttLink local = connectLocal(quirks.looksFar ? Outflow.FAR_MESSAGES : windowOut)) {
+        MqttLink local =
+            connectLocal(quirks.usesLargeWindow ? Outflow.LARGE_WINDOW_MESSAGES : windowOut)) {
       links = List.of(remote, local);
       running =
           new Running(
@@ -148,7 +149,7 @@ final class BridgeConnection {
       this.local = local;
       this.out = out;
       this.in = in;
-      this.filters = new Filters(remote, this::askThere);
+      this.filters = new Filters(remote, this::requestRemote);
     }
 
     void run() throws IOException, InterruptedException {
@@ -156,7 +157,7 @@ final class BridgeConnection {
           new Relay(
               local,
               bridge.out(),
-              message -> problemAt(remote, message),
+              message -> remoteProblem(remote, message),
               unused -> true,
               out,
               thread);
@@ -164,7 +165,7 @@ final class BridgeConnection {
           new Relay(
               remote,
               bridge.in(),
-              BridgeConnection.this::problemHere,
+              BridgeConnection.this::localProblem,
               message -> arrived.add(message.topic(), message),
               in,
               thread);
@@ -176,8 +177,8 @@ final class BridgeConnection {
           watchUntil(() -> false, REFUSED_FILTERS_MILLIS);
           filters.retryRefused();
         }
-      } catch (Over unused) {
-        quirks.looksFar ^= out.needsOtherWindow();
+      } catch (OrderlyCloseException unused) {
+        quirks.usesLargeWindow ^= out.needsOtherWindow();
         quirks.hasSentRetained &= thread.isActive();
         outward.stop();
         inward.stop();
@@ -187,7 +188,7 @@ final class BridgeConnection {
         sendState('0');
         remote.disconnect();
       } catch (IOException e) {
-        if (!returnsAtOnce()) {
+        if (!shouldReconnectNow()) {
           local.disconnect();
           throw e;
         }
@@ -196,7 +197,7 @@ final class BridgeConnection {
 
     /// Updates the broker quirks after the connection has failed, and returns whether to reconnect
     /// immediately.
-    private boolean returnsAtOnce() throws InterruptedException {
+    private boolean shouldReconnectNow() throws InterruptedException {
       boolean hasHungUp = remote.hasHungUp();
       boolean isYoung = clock.nanos() - openedNanos < Outflow.REACTION_NANOS;
       quirks.hasSentRetained &= hasHungUp && (isYoung || !out.isIdle());
@@ -228,16 +229,16 @@ final class BridgeConnection {
       // Do not resend retained messages after the remote broker has closed the connection: the
       // message that caused the close would come back forever.
       if (!quirks.hasSentRetained || hasLostSession) {
-        subscribeHere(
+        subscribeLocally(
             local, map -> known.contains(map.reversed().filter()) ? Filters.NEVER : Filters.ALWAYS);
         quirks.hasSentRetained = true;
       }
       out.crossed.restart();
       filters.subscribeUncovered(
           bridge.in(),
-          map -> v5 || !returns(map),
-          map -> returns(map) ? Filters.NEVER : Filters.ALWAYS);
-      if (bridge.in().stream().anyMatch(this::returns)) {
+          map -> v5 || !isBidirectional(map),
+          map -> isBidirectional(map) ? Filters.NEVER : Filters.ALWAYS);
+      if (bridge.in().stream().anyMatch(this::isBidirectional)) {
         BooleanSupplier hasCrossed =
             () -> out.crossed.hasCaughtUp(backlog, out.hasRoom(), QUIET_MILLIS);
         if (!watchUntil(hasCrossed, 5_000)) {
@@ -245,7 +246,7 @@ final class BridgeConnection {
           watchUntil(hasCrossed, Long.MAX_VALUE);
         }
       }
-      List<TopicMap> shared = filters.granted().stream().filter(this::returns).toList();
+      List<TopicMap> shared = filters.granted().stream().filter(this::isBidirectional).toList();
       for (TopicMap map : shared) {
         if (!known.contains(map.filter())) {
           filters.subscribe(map, Filters.ALWAYS);
@@ -295,7 +296,7 @@ final class BridgeConnection {
       watchUntil(() -> arrived.hasCaughtUp(0, in.isIdle(), 4 * QUIET_MILLIS), Long.MAX_VALUE);
     }
 
-    private boolean returns(TopicMap map) {
+    private boolean isBidirectional(TopicMap map) {
       return bridge.out().stream()
           .anyMatch(
               outgoing ->
@@ -309,7 +310,7 @@ final class BridgeConnection {
         ping();
         end();
       }
-      LocalState.tell(bridge, thread, true);
+      LocalState.publishState(bridge, thread, true);
       thread.onConnected();
     }
 
@@ -328,7 +329,7 @@ final class BridgeConnection {
       }
     }
 
-    private @Nullable Packet askThere(Suspect suspect, Packet packet)
+    private @Nullable Packet requestRemote(Suspect suspect, Packet packet)
         throws IOException, InterruptedException {
       if (!begin(suspect)) {
         return null;
@@ -347,7 +348,7 @@ final class BridgeConnection {
       if (quirks.refuses(suspect)) {
         return false;
       }
-      if (quirks.isWary() || !quirks.isEmpty()) {
+      if (quirks.sendsOneAtATime() || !quirks.isEmpty()) {
         out.setPaused(true);
         watchUntil(out::isIdle, Long.MAX_VALUE);
         ping();
@@ -368,7 +369,7 @@ final class BridgeConnection {
       watchUntil(() -> remote.pongs() > before, Long.MAX_VALUE);
     }
 
-    void tick() throws Over {
+    void tick() throws OrderlyCloseException {
       long timeout = bridge.keepAliveSeconds() * 1_000L + bridge.remote().timeoutMillis();
       thread.onDelay(
           Stream.of(out.tick(timeout), in.tick(timeout), filters.problem())
@@ -376,7 +377,7 @@ final class BridgeConnection {
               .findFirst()
               .orElse(null));
       if (!thread.isActive() || out.needsOtherWindow()) {
-        throw new Over();
+        throw new OrderlyCloseException();
       }
     }
   }
@@ -403,25 +404,25 @@ final class BridgeConnection {
     }
   }
 
-  private int packetBytesHere() {
+  private int localPacketBytesMax() {
     return Math.min(
         BrokerSettings.PACKET_BYTES_MAX,
         thread.payloadBytesMax() + BrokerSettings.PACKET_OVERHEAD_BYTES);
   }
 
-  private @Nullable String problemHere(Packet.Publish message) {
+  private @Nullable String localProblem(Packet.Publish message) {
     if (thread.broker().settings().mqtt().refusesControlCharacters()
         && !Topics.isPortable(message.properties())) {
       return "A property contains control characters (mqtt.control-characters)";
     }
     String problem = thread.problemWith(message.topic(), message.payload().length);
     return problem == null
-            && PacketEncoder.size(message, ProtocolVersion.MQTT_5) > packetBytesHere()
+            && PacketEncoder.size(message, ProtocolVersion.MQTT_5) > localPacketBytesMax()
         ? "The properties are too large"
         : problem;
   }
 
-  private @Nullable String problemAt(MqttLink remote, Packet.Publish message) {
+  private @Nullable String remoteProblem(MqttLink remote, Packet.Publish message) {
     long maxBytes =
         Math.min(
             bridge.packetBytesMax(),
@@ -503,7 +504,7 @@ final class BridgeConnection {
 
   // ---- subscribing
 
-  private Filters subscribeHere(MqttLink local, ToIntFunction<TopicMap> retained)
+  private Filters subscribeLocally(MqttLink local, ToIntFunction<TopicMap> retained)
       throws IOException, InterruptedException {
     var filters = new Filters(local, (unused, request) -> ask(local, request));
     for (TopicMap map : bridge.out()) {
@@ -520,7 +521,7 @@ final class BridgeConnection {
   private Packet ask(MqttLink link, Packet request) throws IOException, InterruptedException {
     link.send(request);
     while (thread.isActive()) {
-      Packet response = link.answer(TICK_MILLIS);
+      Packet response = link.pollResponse(TICK_MILLIS);
       if (response != null) {
         return response;
       }

@@ -23,17 +23,17 @@ final class BrokerQuirks {
 
   /// The maximum number of consecutive immediate reconnects, which is enough to try a message in
   /// every variant. Further hang-ups are treated as an outage.
-  private static final int QUICK_RETURNS_MAX = 20;
+  private static final int QUICK_RECONNECTS_MAX = 20;
 
   private final String bridge;
   private final Map<Suspect, Integer> strikes = new HashMap<>();
   private final Set<Suspect> proven = new HashSet<>();
   private final Set<Suspect> lastTries = new HashSet<>();
   private int hangUps; // since the remote broker last accepted a message
-  private int wary; // how many more messages must be sent one at a time
+  private int singleSendsLeft; // how many more messages must be sent one at a time
 
   // State for the next connection, used by the bridge's thread.
-  boolean looksFar;
+  boolean usesLargeWindow;
   boolean hasSentRetained;
 
   BrokerQuirks(String bridge) {
@@ -47,7 +47,7 @@ final class BrokerQuirks {
     if (strikes.size() + lastTries.size() > SUSPECTS_MAX) {
       forget();
     }
-    wary = Math.max(wary, Math.max(1, unanswered));
+    singleSendsLeft = Math.max(singleSendsLeft, Math.max(1, unanswered));
     if (culprit != null && strikes.merge(culprit, 1, Integer::sum) == STRIKES_MAX) {
       LOG.warn(
           "The remote broker of the bridge {} closes the connection in response to {}, so the bridge"
@@ -58,7 +58,7 @@ final class BrokerQuirks {
         strikes.remove(Suspect.RETAIN); // the retain flag was suspected first, perhaps wrongly
       }
     }
-    return ++hangUps <= QUICK_RETURNS_MAX;
+    return ++hangUps <= QUICK_RECONNECTS_MAX;
   }
 
   synchronized boolean refuses(Suspect suspect) {
@@ -69,18 +69,18 @@ final class BrokerQuirks {
     return proven.contains(feature);
   }
 
-  synchronized void onFeatureTaken(Suspect feature) {
+  synchronized void onFeatureAccepted(Suspect feature) {
     proven.add(feature);
     strikes.remove(feature);
   }
 
-  synchronized void onMessageTaken() {
+  synchronized void onMessageAccepted() {
     hangUps = 0;
-    wary = Math.max(0, wary - 1);
+    singleSendsLeft = Math.max(0, singleSendsLeft - 1);
   }
 
-  synchronized boolean isWary() {
-    return wary > 0;
+  synchronized boolean sendsOneAtATime() {
+    return singleSendsLeft > 0;
   }
 
   synchronized boolean isEmpty() {
@@ -107,8 +107,8 @@ final class BrokerQuirks {
     proven.clear();
     lastTries.clear();
     hangUps = 0;
-    wary = 0;
-    looksFar = false;
+    singleSendsLeft = 0;
+    usesLargeWindow = false;
     hasSentRetained = false;
   }
 }

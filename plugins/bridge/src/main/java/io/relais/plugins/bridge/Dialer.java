@@ -123,7 +123,7 @@ record Dialer(
                   willVariant.orElse(null),
                   wanted.username(),
                   wanted.password()));
-        } catch (MqttLink.HangUp e) {
+        } catch (MqttLink.HangUpException e) {
           first = first == null ? e : first;
           if (e.reason == ReasonCode.UNSUPPORTED_PROTOCOL_VERSION) {
             break;

@@ -31,20 +31,20 @@ final class Filters {
   /// which reach this value last.
   private static final int REQUEST_ID = 65_535;
 
-  interface Asker {
+  interface Requester {
     /// @return the response, or null if the request was not sent because the broker would close the
     ///   connection
     @Nullable Packet ask(Suspect suspect, Packet request) throws IOException, InterruptedException;
   }
 
   private final MqttLink link;
-  private final Asker asker;
+  private final Requester requester;
   private final Set<TopicMap> granted = new LinkedHashSet<>();
   private final Map<TopicMap, String> refused = new LinkedHashMap<>();
 
-  Filters(MqttLink link, Asker requester) {
+  Filters(MqttLink link, Requester requester) {
     this.link = link;
-    this.asker = requester;
+    this.requester = requester;
   }
 
   /// Subscribes to the filters, except those that another filter covers, because in MQTT 5
@@ -105,7 +105,7 @@ final class Filters {
   private void ask(TopicMap map, List<Packet.Subscription> options)
       throws IOException, InterruptedException {
     var suspect = new Suspect(Suspect.Kind.SUBSCRIBE, map.filter(), 0);
-    if (!(asker.ask(suspect, new Packet.Subscribe(REQUEST_ID, Properties.NONE, options))
+    if (!(requester.ask(suspect, new Packet.Subscribe(REQUEST_ID, Properties.NONE, options))
         instanceof Packet.Suback suback)) {
       refused.put(map, link.name + " closes the connection in response to " + suspect);
     } else if (suback.reasons().getLast().isError()) {
@@ -126,7 +126,7 @@ final class Filters {
     for (String filter : before) {
       if (Stream.concat(granted.stream(), refused.keySet().stream())
           .noneMatch(map -> map.filter().equals(filter))) {
-        asker.ask(
+        requester.ask(
             new Suspect(Suspect.Kind.UNSUBSCRIBE, filter, 0),
             new Packet.Unsubscribe(REQUEST_ID, Properties.NONE, List.of(filter)));
       }

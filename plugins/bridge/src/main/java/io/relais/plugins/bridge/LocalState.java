@@ -21,7 +21,7 @@ final class LocalState {
 
   /// Publishes the state, unless it is already retained or another node now runs the bridge.
   /// Failures are only logged, because a slow or full store must not stop the bridge.
-  static void tell(Bridge bridge, ConnectorThread thread, boolean isConnected)
+  static void publishState(Bridge bridge, ConnectorThread thread, boolean isConnected)
       throws InterruptedException {
     Administration broker = thread.broker().administration();
     String name = Objects.requireNonNullElse(bridge.clientId(), thread.name());

@@ -55,7 +55,7 @@ final class MqttLink implements Link, AutoCloseable {
   private final int packetBytesMax;
   private final BlockingQueue<byte[]> unsent = new LinkedBlockingQueue<>(UNSENT_PACKETS_MAX);
   private final AtomicLong unsentBytes = new AtomicLong();
-  private final BlockingQueue<Packet> answers = new ArrayBlockingQueue<>(1);
+  private final BlockingQueue<Packet> responses = new ArrayBlockingQueue<>(1);
   private DataInputStream in = new DataInputStream(InputStream.nullInputStream());
   private Packet.Connack connack = new Packet.Connack(false, ReasonCode.SUCCESS, Properties.NONE);
   private long queuedPackets; // guarded by the lock
@@ -69,10 +69,10 @@ final class MqttLink implements Link, AutoCloseable {
   private final AtomicLong pongs = new AtomicLong();
 
   /// Thrown when the broker has refused or closed the connection.
-  static final class HangUp extends IOException {
+  static final class HangUpException extends IOException {
     final @Nullable ReasonCode reason;
 
-    HangUp(@Nullable ReasonCode reason, String message) {
+    HangUpException(@Nullable ReasonCode reason, String message) {
       super(message);
       this.reason = reason;
     }
@@ -121,7 +121,7 @@ final class MqttLink implements Link, AutoCloseable {
       throw new IOException("it did not respond with CONNACK");
     }
     if (response.reason().isError()) {
-      throw new HangUp(
+      throw new HangUpException(
           response.reason(),
           "it refused the connection: " + describe(response.reason(), response.properties()));
     }
@@ -172,7 +172,7 @@ final class MqttLink implements Link, AutoCloseable {
             () -> {
               try {
                 work.run();
-              } catch (HangUp | SocketException e) {
+              } catch (HangUpException | SocketException e) {
                 onHangUp(String.valueOf(e.getMessage()));
               } catch (IOException e) {
                 fail(String.valueOf(e.getMessage()));
@@ -215,12 +215,12 @@ final class MqttLink implements Link, AutoCloseable {
       }
       case Packet.Pingresp unused -> pongs.incrementAndGet();
       case Packet.Suback unused -> {
-        if (!answers.offer(packet)) {
+        if (!responses.offer(packet)) {
           fail("it sent an unexpected " + packet.type());
         }
       }
       case Packet.Unsuback unused -> {
-        if (!answers.offer(packet)) {
+        if (!responses.offer(packet)) {
           fail("it sent an unexpected " + packet.type());
         }
       }
@@ -259,7 +259,7 @@ final class MqttLink implements Link, AutoCloseable {
       in.skipNBytes((long) length - headerBytes - keptBytes);
       return decode(bytes, body);
     } catch (EOFException | SocketException unused) {
-      throw new HangUp(null, "it closed the connection");
+      throw new HangUpException(null, "it closed the connection");
     } catch (SocketTimeoutException unused) {
       throw new IOException("it did not respond in time");
     } catch (MalformedPacket e) {
@@ -305,8 +305,8 @@ final class MqttLink implements Link, AutoCloseable {
   }
 
   /// Waits for the response to a SUBSCRIBE or UNSUBSCRIBE. Returns null on timeout.
-  @Nullable Packet answer(long millis) throws InterruptedException {
-    return answers.poll(millis, TimeUnit.MILLISECONDS);
+  @Nullable Packet pollResponse(long millis) throws InterruptedException {
+    return responses.poll(millis, TimeUnit.MILLISECONDS);
   }
 
   // ---- writing

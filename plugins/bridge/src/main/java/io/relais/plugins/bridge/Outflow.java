@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
 /// earlier one is held back is not sent again.
 ///
 /// Owner: its lock. Limits: a window of unacknowledged messages. While it looks past refused
-/// messages, it holds up to [#FAR_MESSAGES] messages and [#BYTES_MAX].
+/// messages, it holds up to [#LARGE_WINDOW_MESSAGES] messages and [#BYTES_MAX].
 final class Outflow implements Flow {
-  static final int FAR_MESSAGES = 30_000;
+  static final int LARGE_WINDOW_MESSAGES = 30_000;
 
   private static final long BYTES_MAX = 64 << 20;
   private static final long QOS_0_BYTES_MAX = 4 << 20;
@@ -55,7 +55,7 @@ final class Outflow implements Flow {
   /// If a broker closes the connection because of a message, it does so within this time.
   static final long REACTION_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private static final Set<ReasonCode> PASSING =
+  private static final Set<ReasonCode> TRANSIENT_REASONS =
       Set.of(
           ReasonCode.QUOTA_EXCEEDED,
           ReasonCode.PACKET_IDENTIFIER_IN_USE,
@@ -104,7 +104,7 @@ final class Outflow implements Flow {
   private final Bridge bridge;
   private final Clock clock;
   private final int window;
-  private final boolean looksFar;
+  private final boolean usesLargeWindow;
   private final BrokerQuirks quirks;
   private final Counters counters;
   private final DeliveryMachine delivery;
@@ -112,16 +112,16 @@ final class Outflow implements Flow {
   private final Interval hangUpRetry;
   // by number; includes the messages in flight
   private final TreeMap<Long, Pending> waiting = new TreeMap<>();
-  private final SequencedMap<Integer, Action.Send> unanswered = new LinkedHashMap<>();
+  private final SequencedMap<Integer, Action.Send> inFlight = new LinkedHashMap<>();
   // QoS 2 packet IDs awaiting PUBCOMP; they count toward the window
   private final Set<Integer> uncompleted = new HashSet<>();
   private final ArrayDeque<Pending> atMostOnce = new ArrayDeque<>();
   private long numbers;
   private long bytes;
   private long atMostOnceBytes;
-  private int largestTaken;
+  private int largestAccepted;
   private boolean isPaused = true;
-  private boolean hasOverflown;
+  private boolean hasOverflowed;
   private boolean isAlone; // the message in flight must remain the only one
   private long answeredNanos;
   private @Nullable Pending untested; // the QoS 0 message that first tried the retain flag
@@ -135,7 +135,7 @@ final class Outflow implements Flow {
     this.quirks = quirks;
     this.counters = counters;
     clock = bridge.clock();
-    looksFar = quirks.looksFar;
+    usesLargeWindow = quirks.usesLargeWindow;
     crossed = new Crossed(clock);
     delivery =
         new DeliveryMachine(
@@ -165,8 +165,8 @@ final class Outflow implements Flow {
   }
 
   private synchronized void add(Packet.Publish message) {
-    hasOverflown |= looksFar && bytes > BYTES_MAX;
-    if (!hasOverflown) { // otherwise, the local session resends it on the next connection
+    hasOverflowed |= usesLargeWindow && bytes > BYTES_MAX;
+    if (!hasOverflowed) { // otherwise, the local session resends it on the next connection
       var pending = new Pending(message);
       bytes += pending.bytes;
       waiting.put(numbers++, pending);
@@ -207,7 +207,9 @@ final class Outflow implements Flow {
       return;
     }
     sendWaiting();
-    while (!atMostOnce.isEmpty() && !(quirks.isWary() && !unanswered.isEmpty()) && hasToken()) {
+    while (!atMostOnce.isEmpty()
+        && !(quirks.sendsOneAtATime() && !inFlight.isEmpty())
+        && hasToken()) {
       Pending pending = atMostOnce.remove();
       atMostOnceBytes -= pending.bytes;
       send(pending);
@@ -221,7 +223,7 @@ final class Outflow implements Flow {
   }
 
   private void sendWaiting() {
-    while (unanswered.size() + uncompleted.size() < window
+    while (inFlight.size() + uncompleted.size() < window
         && hasToken()
         && delivery.next() instanceof Action.Send next) {
       Action.Send attempt = next.limit(1);
@@ -237,16 +239,16 @@ final class Outflow implements Flow {
       }
       boolean goesAlone =
           hangsUp
-              || quirks.isWary()
+              || quirks.sendsOneAtATime()
               || newFeature(pending) != null
-              || !to.version().isV5() && pending.bytes > largestTaken;
-      if (unanswered.isEmpty()) {
+              || !to.version().isV5() && pending.bytes > largestAccepted;
+      if (inFlight.isEmpty()) {
         answeredNanos = clock.nanos();
       } else if (isAlone || goesAlone) {
         return;
       }
       isAlone = goesAlone;
-      unanswered.put(pending.message.packetId(), attempt);
+      inFlight.put(pending.message.packetId(), attempt);
       delivery.onSent(attempt);
       send(pending);
     }
@@ -305,15 +307,15 @@ final class Outflow implements Flow {
 
   @Override
   public synchronized void onAnswer(int packetId, ReasonCode reason, Properties properties) {
-    Action.Send attempt = unanswered.get(packetId);
+    Action.Send attempt = inFlight.get(packetId);
     // Some brokers resend PUBREC after a reconnect. Also ignore acks for unsent messages, or a
     // broker that never reads could fill the memory.
     if (attempt == null || !to.hasLeft(pending(attempt).sentAs)) {
       return;
     }
-    unanswered.remove(packetId);
+    inFlight.remove(packetId);
     answeredNanos = clock.nanos();
-    if (PASSING.contains(reason)) {
+    if (TRANSIENT_REASONS.contains(reason)) {
       String refusal =
           to.name() + " has no room for messages: " + MqttLink.describe(reason, properties);
       onFailure(attempt, new Answer.NotNow(refusal, RETRY));
@@ -321,16 +323,16 @@ final class Outflow implements Flow {
       String refusal = to.name() + " refused it: " + MqttLink.describe(reason, properties);
       onFailure(attempt, new Answer.Refused(refusal));
     } else {
-      onTaken(attempt);
+      onAccepted(attempt);
     }
     pump();
   }
 
   private void onFailure(Action.Send attempt, Answer.Failure answer) {
     Pending pending = pending(attempt);
-    pending.refusal = answer.why();
+    pending.refusal = answer.reason();
     if (delivery.onAnswer(attempt, answer) == Verdict.SETTLE) {
-      counters.rejected.accept(pending.message, answer.why());
+      counters.rejected.accept(pending.message, answer.reason());
       finish(attempt.from());
     }
   }
@@ -341,18 +343,18 @@ final class Outflow implements Flow {
             .formatted(to.name(), pending.message.payload().length));
   }
 
-  private void onTaken(Action.Send attempt) {
+  private void onAccepted(Action.Send attempt) {
     Pending pending = pending(attempt);
     delivery.onAnswer(attempt, Answer.TAKEN);
     counters.sent.run();
     counters.failures.cancelSkip();
-    quirks.onMessageTaken();
-    largestTaken = Math.max(largestTaken, pending.bytes);
+    quirks.onMessageAccepted();
+    largestAccepted = Math.max(largestAccepted, pending.bytes);
     if (pending.sent.retain() || untested != null && untested.sentAs < pending.sentAs) {
-      onRetainTaken();
+      onRetainAccepted();
     }
     if (pending.sent.qos() == 2) {
-      quirks.onFeatureTaken(Suspect.QOS_2);
+      quirks.onFeatureAccepted(Suspect.QOS_2);
       uncompleted.add(pending.message.packetId());
     }
     finish(attempt.from());
@@ -365,8 +367,8 @@ final class Outflow implements Flow {
     }
   }
 
-  private void onRetainTaken() {
-    quirks.onFeatureTaken(Suspect.RETAIN);
+  private void onRetainAccepted() {
+    quirks.onFeatureAccepted(Suspect.RETAIN);
     untested = null;
   }
 
@@ -404,16 +406,15 @@ final class Outflow implements Flow {
     if (untested != null) {
       // retained messages must be sent again, to test the retain flag
       quirks.hasSentRetained = false;
-      return quirks.onHangUp(Suspect.RETAIN, unanswered.size());
+      return quirks.onHangUp(Suspect.RETAIN, inFlight.size());
     }
-    if (unanswered.size() != 1 || request != null) {
-      return quirks.onHangUp(request, unanswered.size())
-          && (request != null || !unanswered.isEmpty());
+    if (inFlight.size() != 1 || request != null) {
+      return quirks.onHangUp(request, inFlight.size()) && (request != null || !inFlight.isEmpty());
     }
-    Action.Send attempt = unanswered.firstEntry().getValue();
+    Action.Send attempt = inFlight.firstEntry().getValue();
     Pending pending = pending(attempt);
     if (quirks.refuses(pending.id)) {
-      unanswered.clear();
+      inFlight.clear();
       onFailure(attempt, hangUpAt(pending));
       return quirks.onHangUp(null, 1);
     }
@@ -434,19 +435,18 @@ final class Outflow implements Flow {
   @Override
   public synchronized @Nullable String tick(long timeoutMillis) {
     long now = clock.nanos();
-    if (!unanswered.isEmpty()
-        && now - answeredNanos > TimeUnit.MILLISECONDS.toNanos(timeoutMillis)) {
+    if (!inFlight.isEmpty() && now - answeredNanos > TimeUnit.MILLISECONDS.toNanos(timeoutMillis)) {
       to.fail("it did not acknowledge a message in time");
     }
     if (untested != null && now - untestedNanos > REACTION_NANOS) {
-      onRetainTaken();
+      onRetainAccepted();
     }
     for (Pending first = blocker();
         first != null && counters.failures.takeSkip();
         first = blocker()) {
       counters.skipped.accept(
           first.message, requireNonNullElse(first.refusal, "it was not acknowledged"));
-      unanswered.remove(first.message.packetId());
+      inFlight.remove(first.message.packetId());
       delivery.onRemoved(waiting.firstKey() + 1);
       finish(waiting.firstKey());
     }
@@ -468,15 +468,15 @@ final class Outflow implements Flow {
     Pending first = waiting.firstEntry().getValue();
     boolean isRefused = first.refusal != null && delivery.problem() != null;
     boolean isOverdue =
-        unanswered.containsKey(first.message.packetId())
+        inFlight.containsKey(first.message.packetId())
             && clock.nanos() - answeredNanos > REACTION_NANOS;
     return isRefused || isOverdue ? first : null;
   }
 
   /// Whether the local connection must switch between the normal and the large receive window.
   synchronized boolean needsOtherWindow() {
-    if (looksFar) {
-      return hasOverflown && waiting.isEmpty();
+    if (usesLargeWindow) {
+      return hasOverflowed && waiting.isEmpty();
     }
     return delivery.state() == DeliveryMachine.State.REFUSED
         && waiting.size() >= window
@@ -490,7 +490,7 @@ final class Outflow implements Flow {
 
   @Override
   public synchronized boolean isIdle() {
-    return unanswered.isEmpty();
+    return inFlight.isEmpty();
   }
 
   /// Whether every message that has arrived was sent, and the window has room for more.
@@ -498,6 +498,6 @@ final class Outflow implements Flow {
     return !(delivery.next() instanceof Action.Send)
         && (waiting.isEmpty() || waiting.lastEntry().getValue().wasTried())
         && atMostOnce.isEmpty()
-        && unanswered.size() + uncompleted.size() < window;
+        && inFlight.size() + uncompleted.size() < window;
   }
 }

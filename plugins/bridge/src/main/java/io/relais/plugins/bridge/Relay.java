@@ -24,7 +24,7 @@ final class Relay {
   private final MqttLink from;
   private final List<TopicMap> maps;
   private final Check check;
-  private final Predicate<Packet.Publish> isNews;
+  private final Predicate<Packet.Publish> isNew;
   private final Flow flow;
   private final ConnectorThread thread;
   private volatile boolean stopped;
@@ -41,7 +41,7 @@ final class Relay {
     this.from = from;
     this.maps = maps;
     this.check = check;
-    this.isNews = isNew;
+    this.isNew = isNew;
     this.flow = flow;
     this.thread = thread;
   }
@@ -91,7 +91,7 @@ final class Relay {
       if (original.qos() > 0) {
         flow.dismiss(original.qos(), original.packetId());
       }
-    } else if (message != null && isNews.test(original)) {
+    } else if (message != null && isNew.test(original)) {
       flow.offer(message);
     }
   }

@@ -95,11 +95,11 @@ class OutflowTest {
   private final FakeLink remote = new FakeLink();
   private final TreeMap<Integer, Packet.Publish> session = new TreeMap<>(); // keyed by packet ID
   private final Set<Integer> offered = new HashSet<>();
-  private final List<Packet.Publish> taken = new ArrayList<>();
+  private final List<Packet.Publish> accepted = new ArrayList<>();
   private final List<Integer> rejected = new ArrayList<>();
   private final List<Integer> skipped = new ArrayList<>();
   private ProtocolVersion version = MQTT_5;
-  private Function<Packet.Publish, ReasonCode> answers =
+  private Function<Packet.Publish, ReasonCode> responder =
       message -> number(message) < 0 ? ReasonCode.NOT_AUTHORIZED : ReasonCode.SUCCESS;
   private Predicate<Packet.Publish> hangsUp = _ -> false;
   private int rate;
@@ -176,7 +176,8 @@ class OutflowTest {
 
   private void playSession() throws InterruptedException {
     readAcknowledgements();
-    while ((quirks.looksFar || offered.size() < WINDOW) && session.higherKey(lastOffered) != null) {
+    while ((quirks.usesLargeWindow || offered.size() < WINDOW)
+        && session.higherKey(lastOffered) != null) {
       int id = session.higherKey(lastOffered);
       lastOffered = id;
       offered.add(id);
@@ -193,9 +194,9 @@ class OutflowTest {
         connect();
       }
       case Packet.Publish message -> {
-        ReasonCode reason = answers.apply(message);
+        ReasonCode reason = responder.apply(message);
         if (!reason.isError()) {
-          taken.add(message);
+          accepted.add(message);
         }
         flow.onAnswer(message.packetId(), reason, Properties.NONE);
       }
@@ -216,7 +217,7 @@ class OutflowTest {
       clock.advance(Duration.ofMillis(100));
       tick();
       if (flow.needsOtherWindow()) {
-        quirks.looksFar = !quirks.looksFar;
+        quirks.usesLargeWindow = !quirks.usesLargeWindow;
         connect();
       }
     }
@@ -231,7 +232,7 @@ class OutflowTest {
   }
 
   private void assertDelivered(int below) {
-    assertThat(taken)
+    assertThat(accepted)
         .map(OutflowTest::number)
         .isEqualTo(IntStream.range(0, below).boxed().toList());
     assertThat(sent).isEqualTo(below);
@@ -240,8 +241,9 @@ class OutflowTest {
   }
 
   @Test
-  void a_whole_window_is_in_flight_and_each_answer_lets_another_message_go() throws Exception {
-    quirks.looksFar = true;
+  void a_whole_window_is_in_flight_and_each_acknowledgement_releases_another_message()
+      throws Exception {
+    quirks.usesLargeWindow = true;
     publish(0, 50);
     playSession();
     assertThat(remote.packets).hasSize(WINDOW);
@@ -266,7 +268,7 @@ class OutflowTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
-  void a_good_message_is_found_behind_many_refused_ones(int qos) throws Exception {
+  void a_valid_message_queued_behind_many_refused_ones_is_delivered(int qos) throws Exception {
     IntStream.range(-1_100, 1).forEach(n -> publish(n, qos, false));
     run(1);
     assertDelivered(1);
@@ -274,8 +276,8 @@ class OutflowTest {
   }
 
   @Test
-  void a_backlog_outlasts_a_wrong_acl_and_its_first_message_can_be_skipped() throws Exception {
-    answers = _ -> ReasonCode.NOT_AUTHORIZED;
+  void a_backlog_survives_a_wrong_acl_and_its_first_message_can_be_skipped() throws Exception {
+    responder = _ -> ReasonCode.NOT_AUTHORIZED;
     publish(-1, 500);
     run(2);
     assertThat(tick()).isNull();
@@ -285,7 +287,7 @@ class OutflowTest {
     assertThat(tick()).isEqualTo("there refused it: not authorized; its topic is -1");
     assertThat(failures.skip(1)).isTrue();
     run(1);
-    answers = _ -> ReasonCode.SUCCESS;
+    responder = _ -> ReasonCode.SUCCESS;
     run(2);
     assertDelivered(500);
     assertThat(skipped).containsExactly(-1);
@@ -293,21 +295,21 @@ class OutflowTest {
   }
 
   @Test
-  void a_message_without_room_is_repeated_each_second_and_only_a_window_overtakes_it()
+  void a_message_over_the_quota_is_retried_each_second_and_at_most_a_window_overtakes_it()
       throws Exception {
-    answers = message -> number(message) == 0 ? ReasonCode.QUOTA_EXCEEDED : ReasonCode.SUCCESS;
+    responder = message -> number(message) == 0 ? ReasonCode.QUOTA_EXCEEDED : ReasonCode.SUCCESS;
     publish(0, 100);
     run(10);
-    assertThat(taken).hasSize(WINDOW - 1);
+    assertThat(accepted).hasSize(WINDOW - 1);
     assertThat(remote.count).isEqualTo(WINDOW + 10);
     assertThat(tick()).contains("has no room");
-    answers = _ -> ReasonCode.SUCCESS;
+    responder = _ -> ReasonCode.SUCCESS;
     run(1);
-    assertThat(taken).hasSize(100);
+    assertThat(accepted).hasSize(100);
   }
 
   @Test
-  void messages_that_cost_the_connection_are_rarely_repeated_and_dropped_after_a_good_one()
+  void messages_that_cause_a_disconnect_are_retried_rarely_and_dropped_after_a_good_one()
       throws Exception {
     version = MQTT_3_1_1;
     hangsUp = message -> number(message) < 0;
@@ -325,7 +327,7 @@ class OutflowTest {
 
   @ParameterizedTest
   @CsvSource({"MQTT_5, 0", "MQTT_3_1_1, 9"})
-  void a_broker_without_retained_messages_and_qos_2_gets_what_it_can_take(
+  void messages_are_downgraded_for_a_broker_without_retain_and_qos_2(
       ProtocolVersion protocolVersion, int expectedHangUps) throws Exception {
     version = protocolVersion;
     if (version.isV5()) {
@@ -340,21 +342,21 @@ class OutflowTest {
 
   @Test
   void an_overtaken_retained_message_does_not_replace_the_newer_value() throws Exception {
-    answers =
+    responder =
         message ->
-            message.packetId() == 1 && taken.isEmpty()
+            message.packetId() == 1 && accepted.isEmpty()
                 ? ReasonCode.NOT_AUTHORIZED
                 : ReasonCode.SUCCESS;
     publish(0, 1, true);
     publish(0, 1, true);
     run(1);
-    assertThat(taken)
+    assertThat(accepted)
         .map(message -> message.packetId() + " " + message.retain())
         .containsExactly("2 true", "1 false");
   }
 
   @Test
-  void answers_to_unread_messages_do_not_count_and_the_link_fails_in_time() throws Exception {
+  void acknowledgements_of_unread_messages_are_ignored_and_the_link_times_out() throws Exception {
     publish(0, 2);
     playSession();
     flow.onAnswer(1, ReasonCode.SUCCESS, Properties.NONE);
@@ -372,7 +374,8 @@ class OutflowTest {
 
   @ParameterizedTest
   @CsvSource({"9, 92", "100, 1011"})
-  void the_rate_holds_after_a_small_burst(int perSecond, int inTenSeconds) throws Exception {
+  void the_rate_limit_applies_after_a_small_burst(int perSecond, int inTenSeconds)
+      throws Exception {
     rate = perSecond;
     connect();
     publish(0, 2_000);

@@ -61,7 +61,7 @@ public final class DuckHistory implements History, Corrections {
   private final Maintenance maintenance;
   private final Compaction compaction = new Compaction();
   private volatile Current settings;
-  private volatile Set<String> small = Set.of();
+  private volatile Set<String> smallRules = Set.of();
 
   /// @param folder the history's folder, or null to keep everything in memory
   /// @param spareBytes supplies the disk space that is still available
@@ -208,7 +208,7 @@ public final class DuckHistory implements History, Corrections {
 
   @Override
   public void expectSmall(Set<String> rules) {
-    small = rules;
+    smallRules = rules;
   }
 
   @Override
@@ -277,7 +277,7 @@ public final class DuckHistory implements History, Corrections {
       return null;
     }
     MeasurementWriter writer =
-        catalog.findOrCreate(name, retention.pointMillis(), small.contains(name));
+        catalog.findOrCreate(name, retention.pointMillis(), smallRules.contains(name));
     writer.setRetention(retention, clock);
     MeasurementWriter.Admitted admitted =
         writer.admit(write.batch(), clock, room.lendTo(writer.measurement), write.rejections());

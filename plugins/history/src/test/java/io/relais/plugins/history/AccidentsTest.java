@@ -51,7 +51,8 @@ class AccidentsTest {
   }
 
   @Test
-  void a_shorter_retention_deletes_after_a_week_and_says_how_much() throws IOException {
+  void a_shorter_retention_announces_the_deletion_and_performs_it_after_a_week()
+      throws IOException {
     meter.setRetention(30 * DAY, 0);
 
     assertThat(meter.history.pendingDeletions())
@@ -76,7 +77,7 @@ class AccidentsTest {
   }
 
   @Test
-  void a_shorter_retention_of_summaries_waits_too_and_can_be_taken_back() throws IOException {
+  void a_shorter_retention_of_summaries_is_also_delayed_and_can_be_undone() throws IOException {
     meter.setRetention(30 * DAY, 10 * YEAR);
     assertThat(meter.history.pendingDeletions())
         .singleElement()
@@ -98,7 +99,7 @@ class AccidentsTest {
   }
 
   @Test
-  void the_time_for_which_the_node_was_off_does_not_count_as_the_week() throws IOException {
+  void downtime_does_not_count_towards_the_week_before_a_deletion() throws IOException {
     meter.close();
     meter.now += 20 * DAY;
     meter.start();
@@ -130,7 +131,7 @@ class AccidentsTest {
   }
 
   @Test
-  void the_time_for_which_the_node_was_off_counts_for_retention_after_a_day() throws IOException {
+  void downtime_counts_towards_retention_once_the_node_has_run_for_a_day() throws IOException {
     meter.setRetention(DAYS * DAY, 0);
     meter.history.applyRetention(NAME);
     meter.close();
@@ -252,7 +253,7 @@ class AccidentsTest {
   }
 
   @Test
-  void the_storage_version_does_not_follow_the_library() throws IOException {
+  void the_storage_version_stays_fixed_when_duckdb_is_upgraded() throws IOException {
     meter.close();
 
     byte[] head = Files.readAllBytes(meter.file());

@@ -38,17 +38,17 @@ final class HistoryModel {
   }
 
   private final Map<CurveId, NavigableMap<Long, Reading>> curves = new HashMap<>();
-  private Keep wanted;
+  private Keep configured;
   private Keep applied;
   private long delayEnd;
 
   HistoryModel(Keep keep) {
-    wanted = keep;
+    configured = keep;
     applied = keep;
   }
 
   HistoryModel copy() {
-    var copy = new HistoryModel(wanted);
+    var copy = new HistoryModel(configured);
     copy.applied = applied;
     copy.delayEnd = delayEnd;
     curves.forEach((key, curve) -> copy.curve(key).putAll(curve));
@@ -65,10 +65,10 @@ final class HistoryModel {
   }
 
   void setRetention(Keep next, long now) {
-    if (next.isShorterThan(wanted)) {
+    if (next.isShorterThan(configured)) {
       delayEnd = now + 7 * DAY;
     }
-    wanted = next;
+    configured = next;
     applied =
         new Keep(
             Math.max(next.points, applied.points), Math.max(next.summaries, applied.summaries));
@@ -78,7 +78,7 @@ final class HistoryModel {
   }
 
   void applyRetention() {
-    applied = wanted;
+    applied = configured;
   }
 
   /// Applies the retention to the readings.
@@ -135,7 +135,7 @@ final class HistoryModel {
   }
 
   /// Returns the expected result of a query, keyed by the start time of each step.
-  Map<Long, Double> answer(CurveId key, Query query, long clock) {
+  Map<Long, Double> expectedResult(CurveId key, Query query, long clock) {
     NavigableMap<Long, Reading> curve = curve(key);
     Map<Long, List<Long>> steps = new TreeMap<>();
     curve

@@ -56,7 +56,7 @@ class HistoryTest {
       new HistorySettings(Duration.ofDays(30), 10_000, 256 << 20, Duration.ofSeconds(60));
   private long wall = START + DAY;
   private long steady;
-  private long spare = Long.MAX_VALUE;
+  private long spareBytes = Long.MAX_VALUE;
   private long offset;
   private DuckHistory history;
 
@@ -64,7 +64,11 @@ class HistoryTest {
   void open() {
     history =
         new DuckHistory(
-            folder, limits, () -> spare, 1L << 30, new RetentionClock(() -> wall, () -> steady));
+            folder,
+            limits,
+            () -> spareBytes,
+            1L << 30,
+            new RetentionClock(() -> wall, () -> steady));
     history.change(limits, List.of(Rule.of("plant", "plant/{site}", Rule.HISTORY)));
   }
 
@@ -130,7 +134,7 @@ class HistoryTest {
   }
 
   @Test
-  void a_measurement_is_a_table_that_survives_with_its_offset() throws IOException {
+  void a_measurement_is_a_table_that_survives_a_restart_with_its_offset() throws IOException {
     write(point(1, "lyon", "t", 21.5), point(2_000, "oslo", "t", 3, "door", "open"));
 
     reopen();
@@ -151,7 +155,8 @@ class HistoryTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("modules")
-  void summaries_give_the_same_answers_as_points_in_any_order(boolean isSmall) throws IOException {
+  void summaries_give_the_same_results_as_points_written_in_any_order(boolean isSmall)
+      throws IOException {
     history.expectSmall(isSmall ? Set.of("plant") : Set.of());
     var random = new Random(1);
     List<Point> all = new ArrayList<>();
@@ -372,7 +377,7 @@ class HistoryTest {
   }
 
   @Test
-  void a_query_ends_at_its_limits_and_the_history_goes_on() throws IOException {
+  void a_query_is_aborted_at_its_limits_and_the_history_keeps_working() throws IOException {
     write(point(1, "a", "t", 1));
     assertThatThrownBy(() -> sql("SELECT median(range) FROM range(1000000000)"))
         .hasMessageContaining("Out of Memory");
@@ -407,7 +412,7 @@ class HistoryTest {
           parquet.file().toString());
       assertThat(found).containsExactly(1.0, 2.0);
     }
-    spare = 1 << 20;
+    spareBytes = 1 << 20;
     // enough repetitions to hit a deadlock in the cancellation, if there is one
     for (int i = 0; i < 100; i++) {
       assertThatThrownBy(() -> history.queries().export("FROM range(1000000000)", ExportFormat.CSV))
@@ -418,7 +423,7 @@ class HistoryTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 3 * 4096})
-  void a_damaged_file_is_set_aside_at_the_second_failure_and_the_gap_is_named(int damagedFrom)
+  void a_damaged_file_is_set_aside_at_the_second_failure_and_the_gap_is_reported(int damagedFrom)
       throws IOException {
     write(point(1, "a", "t", 1));
     close();
@@ -486,7 +491,7 @@ class HistoryTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void summaries_answer_after_their_points_are_gone(boolean isSmall) throws IOException {
+  void summaries_serve_queries_after_their_points_have_expired(boolean isSmall) throws IOException {
     history.expectSmall(isSmall ? Set.of("plant") : Set.of());
     var rule =
         new Rule(

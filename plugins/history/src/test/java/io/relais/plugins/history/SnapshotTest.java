@@ -80,7 +80,8 @@ class SnapshotTest {
   }
 
   @Test
-  void what_needs_expired_points_fails_and_says_where_the_points_begin() throws IOException {
+  void a_query_that_needs_expired_points_fails_and_says_where_raw_points_begin()
+      throws IOException {
     writeEightHours();
     meter.run(3 * DAY);
     meter.write(meter.now - HOUR, 1_000, 1, 2, 9);

@@ -53,7 +53,7 @@ class SummariesTest {
 
   @ParameterizedTest
   @CsvSource({"10, 899", "10, 900", "10, 901", "10, 450", "300, 2", "300, 3", "900, 5"})
-  void a_false_zero_does_not_count_wherever_it_lies_in_a_summary(int seconds, int position)
+  void a_spurious_zero_is_ignored_at_any_position_in_a_summary(int seconds, int position)
       throws IOException {
     double[] values = counter(seconds == 10 ? 6_000 : 12);
     values[position] = 0;
@@ -68,7 +68,8 @@ class SummariesTest {
   }
 
   @Test
-  void a_small_counter_that_passes_its_old_value_at_once_was_really_reset() throws IOException {
+  void a_small_counter_that_jumps_far_past_its_old_value_after_a_zero_counts_as_reset()
+      throws IOException {
     meter.write(START - DAY, HOUR, 0.5, 0, 3);
 
     assertThat(meter.values("increase", DAY)).containsExactly(3.0);
@@ -103,7 +104,8 @@ class SummariesTest {
   }
 
   @Test
-  void a_deletion_takes_whole_summaries_where_the_points_are_gone_and_says_so() throws IOException {
+  void a_deletion_removes_whole_summaries_where_points_have_expired_as_its_preview_shows()
+      throws IOException {
     long from = START - 3 * DAY;
     meter.write(from, MINUTE, counter(60));
     keepOnlySummariesBeyond(DAY);
@@ -142,7 +144,7 @@ class SummariesTest {
     keepOnlySummariesBeyond(30 * DAY);
     meter.write(START - DAY, 100, counter(MeasurementWriter.CHUNK_ROWS));
     meter.run(0);
-    List<List<Object>> before = answers();
+    List<List<Object>> before = aggregateResults();
     assertThat(meter.number("SELECT count(*) FROM relais.minutes_1")).isEqualTo(334);
     assertThatThrownBy(() -> meter.number("SELECT area FROM relais.quarters_1"))
         .hasMessageContaining("area");
@@ -150,14 +152,14 @@ class SummariesTest {
     meter.keepsOldFormat = false;
     meter.run(0);
 
-    assertThat(answers()).isEqualTo(before);
+    assertThat(aggregateResults()).isEqualTo(before);
     assertThat(before.getFirst()).containsExactly(120.0, 200_000.0);
     assertThatThrownBy(() -> meter.number("FROM relais.minutes_1"))
         .hasMessageContaining("does not exist");
     assertThat(meter.number("SELECT count(*) FROM relais.summaries_1")).isEqualTo(23 + 6);
   }
 
-  private List<List<Object>> answers() throws IOException {
+  private List<List<Object>> aggregateResults() throws IOException {
     List<List<Object>> results = new ArrayList<>();
     for (String aggregate : List.of("count", "mean", "max", "last", "increase")) {
       results.add(meter.values(aggregate, DAY));
@@ -167,7 +169,7 @@ class SummariesTest {
 
   @Test
   @Tag("modules")
-  void downsampling_resumes_after_a_restart_lets_points_through_and_gives_the_space_back()
+  void downsampling_resumes_after_a_restart_allows_writes_and_frees_disk_space()
       throws IOException {
     var random = new Random(1);
     for (int part = 0; part < 15; part++) {

@@ -107,8 +107,8 @@ class YearsOfHistoryTest {
       Collections.shuffle(round, random);
       for (Event event : round) {
         events.add(event);
-        long touched = happen(event);
-        pass(random.nextLong(HOUR, 5 * DAY));
+        long touched = applyEvent(event);
+        advance(random.nextLong(HOUR, 5 * DAY));
         compareAround(touched);
       }
     }
@@ -127,8 +127,8 @@ class YearsOfHistoryTest {
   /// Applies an event to the history and the model.
   ///
   /// @return a timestamp at which the event changed the data
-  private long happen(Event event) throws IOException {
-    long touched = someTime();
+  private long applyEvent(Event event) throws IOException {
+    long touched = randomReadingTime();
     switch (event) {
       case SLOW_READINGS -> touched = record(200, 7 * MINUTE);
       case FAST_READINGS -> touched = record(5_500, any(List.of(40L, 4_000L, 14_000L)));
@@ -140,12 +140,12 @@ class YearsOfHistoryTest {
       case TORN_LOG -> touched = tearLog();
       case WRONG_CLOCK -> touched = startWithWrongClock();
       case BACKUP_OR_RESTORE -> backUpOrRestore();
-      case MONTHS_PASS -> pass(random.nextLong(YEAR, 2 * YEAR));
+      case MONTHS_PASS -> advance(random.nextLong(YEAR, 2 * YEAR));
     }
     return touched;
   }
 
-  private void pass(long millis) throws IOException {
+  private void advance(long millis) throws IOException {
     meter.run(millis);
     model.expire(meter.now, meter.now + Math.min(0, meter.clockError));
   }
@@ -188,9 +188,9 @@ class YearsOfHistoryTest {
     long from = meter.now;
     for (int part : List.of(count - 50, 50)) {
       List<Point> points = readings(meter.now, part, intervalMillis);
-      pass(part * intervalMillis);
+      advance(part * intervalMillis);
       meter.write(points);
-      pass(any(List.of(0L, HOUR)));
+      advance(any(List.of(0L, HOUR)));
     }
     return from;
   }
@@ -247,7 +247,7 @@ class YearsOfHistoryTest {
     setRetention(any(RETENTIONS));
     switch (random.nextInt(3)) {
       case 0 -> {
-        pass(6 * DAY);
+        advance(6 * DAY);
         setRetention(before);
       }
       case 1 -> {
@@ -262,7 +262,7 @@ class YearsOfHistoryTest {
     retention = next;
     meter.setRetention(next.points(), next.summaries());
     model.setRetention(next, meter.now);
-    pass(0);
+    advance(0);
   }
 
   /// Simulates a power failure during a write, and then resends the lost batch, as the history's
@@ -291,9 +291,9 @@ class YearsOfHistoryTest {
     meter.close();
     meter.clockError = any(List.of(12 * YEAR, -50 * YEAR, -4 * HOUR));
     meter.start();
-    pass(0);
+    advance(0);
     long from = record(60, MINUTE);
-    pass(3 * DAY);
+    advance(3 * DAY);
     meter.clockError = 0;
     return from;
   }
@@ -315,7 +315,7 @@ class YearsOfHistoryTest {
   }
 
   /// Returns the time of a random reading, so that dense periods are chosen most often.
-  private long someTime() {
+  private long randomReadingTime() {
     List<Long> times = List.copyOf(model.curve(any(keys())).keySet());
     return times.isEmpty() ? meter.now - DAY : any(times);
   }
@@ -352,7 +352,7 @@ class YearsOfHistoryTest {
         .flatMap(curve -> curve.points().stream())
         .forEach(point -> found.put((Long) point.getFirst(), (Double) point.getLast()));
 
-    Map<Long, Double> expected = model.answer(key, query, meter.now + meter.clockError);
+    Map<Long, Double> expected = model.expectedResult(key, query, meter.now + meter.clockError);
     assertThat(List.copyOf(found.keySet()))
         .as("%s after %s", query, events)
         .isEqualTo(List.copyOf(expected.keySet()));

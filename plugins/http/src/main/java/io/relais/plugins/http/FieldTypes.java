@@ -33,7 +33,7 @@ final class FieldTypes {
     for (Point point : points) {
       for (Field field : point.fields()) {
         if (field.text() == null) {
-          types.putIfAbsent(Lines.name(point, field), natural(field));
+          types.putIfAbsent(Lines.name(point, field), naturalType(field));
         }
       }
     }
@@ -52,13 +52,13 @@ final class FieldTypes {
 
   /// Returns the field name and the value as they are sent.
   Map.Entry<String, String> fit(String name, Field field) {
-    String value = written(field, types.getOrDefault(name, natural(field)));
+    String value = formatValue(field, types.getOrDefault(name, naturalType(field)));
     return value == null
         ? fit(name + (field.text() == null ? "_number" : "_text"), field)
         : Map.entry(name, value);
   }
 
-  private static String natural(Field field) {
+  private static String naturalType(Field field) {
     if (field.isBoolean()) {
       return "boolean";
     }
@@ -66,7 +66,7 @@ final class FieldTypes {
   }
 
   /// @return null if the type cannot hold the value
-  private static @Nullable String written(Field field, String type) {
+  private static @Nullable String formatValue(Field field, String type) {
     String text = field.text();
     if (text != null) {
       // Encode newlines, because some servers split the lines before they parse quotes.

@@ -34,14 +34,14 @@ import tools.jackson.databind.json.JsonMapper;
 ///
 /// Owner: any thread; calls may block.
 final class HttpPermissions implements PermissionSource {
-  private static final int ANSWER_BYTES_MAX = 64 * 1024;
+  private static final int RESPONSE_BYTES_MAX = 64 * 1024;
   private static final String FORM = "application/x-www-form-urlencoded";
   private static final String RESULT = "result=";
 
   /// Some servers decode `%2F` before they resolve `.` and `..` in a path.
   private static final Pattern DOT_SEGMENT = Pattern.compile("[^?]*(/|%2F)\\.\\.?(/|%2F|\\?|$)");
 
-  private static final JsonMapper ANSWERS =
+  private static final JsonMapper MAPPER =
       JsonMapper.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
 
   private final HttpPermissionsSettings settings;
@@ -89,25 +89,25 @@ final class HttpPermissions implements PermissionSource {
     Map<String, Object> fields = new LinkedHashMap<>();
     templates.forEach((name, template) -> fields.put(name, query.fill(template)));
     if (settings.format() == Format.EMQX) {
-      return ask(url, fields);
+      return requestDecision(url, fields);
     }
     for (int access : query.accesses()) {
       fields.put("acc", access);
-      if (ask(url, fields) != Decision.ALLOW) {
+      if (requestDecision(url, fields) != Decision.ALLOW) {
         return Decision.DENY;
       }
     }
     return Decision.ALLOW;
   }
 
-  private Decision ask(String endpoint, Map<String, Object> fields) throws IOException {
+  private Decision requestDecision(String endpoint, Map<String, Object> fields) throws IOException {
     String url = endpoint;
     HttpRequest.Builder request = HttpRequest.newBuilder();
     switch (settings.encoding()) {
       case JSON ->
           request
               .header("Content-Type", "application/json")
-              .POST(BodyPublishers.ofString(ANSWERS.writeValueAsString(fields)));
+              .POST(BodyPublishers.ofString(MAPPER.writeValueAsString(fields)));
       case FORM -> request.header("Content-Type", FORM).POST(BodyPublishers.ofString(form(fields)));
       case QUERY -> url += (url.contains("?") ? "&" : "?") + form(fields);
     }
@@ -121,7 +121,7 @@ final class HttpPermissions implements PermissionSource {
     try {
       HttpResponse<String> response =
           WebService.fetchJson(
-              http, URI.create(url), request, settings.timeout(), ANSWER_BYTES_MAX);
+              http, URI.create(url), request, settings.timeout(), RESPONSE_BYTES_MAX);
       boolean isForm =
           response
               .headers()
@@ -157,8 +157,7 @@ final class HttpPermissions implements PermissionSource {
     List<String> results =
         Stream.of(body.strip().split("&", -1)).filter(field -> field.startsWith(RESULT)).toList();
     return results.size() == 1
-        ? ANSWERS.writeValueAsString(
-            Map.of("result", results.getFirst().substring(RESULT.length())))
+        ? MAPPER.writeValueAsString(Map.of("result", results.getFirst().substring(RESULT.length())))
         : body;
   }
 
@@ -196,7 +195,7 @@ final class HttpPermissions implements PermissionSource {
         "its response must be JSON whose field %s is one of %s"
             .formatted(name, new TreeSet<>(meanings.keySet()));
     try {
-      return ANSWERS.readTree(body).properties().stream()
+      return MAPPER.readTree(body).properties().stream()
           .filter(property -> property.getKey().equalsIgnoreCase(name))
           .findFirst()
           .map(property -> meanings.get(property.getValue().asString("")))

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class HttpPermissionsTest {
-  private final List<String> asked = new CopyOnWriteArrayList<>();
+  private final List<String> received = new CopyOnWriteArrayList<>();
   private volatile String form = "";
   @AutoClose private final FakeHttpServer server = new FakeHttpServer().on("/acl", this::respond);
 
@@ -64,7 +64,7 @@ class HttpPermissionsTest {
         "GO_AUTH_STATUS|429|''",
         "GO_AUTH_JSON|200|[]"
       })
-  void no_decisions(Format format, int status, String body) {
+  void responses_without_a_decision_are_errors(Format format, int status, String body) {
     assertThatThrownBy(() -> HttpPermissions.read(format, status, body))
         .isInstanceOf(IOException.class);
   }
@@ -86,7 +86,7 @@ class HttpPermissionsTest {
 
       assertThat(source.fetch(new TopicQuestion(client, false, "#", 1, false)))
           .isEqualTo(Permissions.Decision.ALLOW);
-      assertThat(asked).anyMatch(request -> request.contains(expected));
+      assertThat(received).anyMatch(request -> request.contains(expected));
       assertThat(source.dependsOn()).contains("username", "clientid", "topic", "action");
     }
   }
@@ -104,8 +104,8 @@ class HttpPermissionsTest {
         open("/acl/${username}?access=${access}&port=${peerport}", Format.EMQX, JSON)) {
 
       assertThat(source.fetch(publishAs(username))).isEqualTo(expected);
-      assertThat(String.join("", asked)).startsWith(request);
-      assertThat(asked.isEmpty()).isEqualTo(request.isEmpty());
+      assertThat(String.join("", received)).startsWith(request);
+      assertThat(received.isEmpty()).isEqualTo(request.isEmpty());
       assertThat(source.dependsOn()).contains("peerport");
     }
   }
@@ -145,7 +145,7 @@ class HttpPermissionsTest {
   }
 
   private Response respond(Request request) {
-    asked.add(request.method() + " " + request.uri() + request.body());
+    received.add(request.method() + " " + request.uri() + request.body());
     return new Response(
         form.isEmpty() ? 204 : 200,
         form,

@@ -52,7 +52,7 @@ class HttpSettingsTest {
         "type=http url=https://h/hunter2?key=hunter2 headers.0.name=Key headers.0.value=hunter2",
         "type=influxdb url=https://h database=d username=u password=hunter2"
       })
-  void a_sink_compares_its_secrets_but_does_not_show_them(String keys) {
+  void sink_settings_include_secrets_in_equals_but_never_print_them(String keys) {
     Sink.Settings settings = sink(keys);
 
     assertThat(settings).isEqualTo(sink(keys)).isNotEqualTo(sink(keys + "3"));
@@ -60,7 +60,7 @@ class HttpSettingsTest {
   }
 
   @Test
-  void a_key_of_another_type_may_have_its_default() {
+  void a_setting_of_another_sink_type_is_accepted_if_it_has_its_default_value() {
     assertThat(sink("type=http url=https://h version=1"))
         .isEqualTo(sink("type=http url=https://h"));
   }

@@ -55,7 +55,7 @@ final class KafkaSink implements Sink {
 
   private final Receipts<SinkRecord> receipts = new Receipts<>(SinkRecord::id);
 
-  private final KafkaSinkSettings to;
+  private final KafkaSinkSettings settings;
   private final InstantSource clock;
   private final Template key;
   private final @Nullable Template partition;
@@ -71,25 +71,25 @@ final class KafkaSink implements Sink {
 
   KafkaSink(KafkaSinkSettings settings, InstantSource clock) {
     this.clock = clock;
-    this.to = settings;
+    this.settings = settings;
     this.key = new Template(settings.key());
     this.partition = settings.partition() == null ? null : new Template(settings.partition());
   }
 
   @Override
   public boolean needsPoints() {
-    return to.format() == RecordFormat.POINT;
+    return settings.format() == RecordFormat.POINT;
   }
 
   @Override
   public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
     keepsTime = true;
-    to.format().write(batch, receipts, this::send, rejections);
+    settings.format().write(batch, receipts, this::send, rejections);
   }
 
   private void send(List<SinkRecord> all) throws IOException, InterruptedException {
     try {
-      partitions = producer().partitionsFor(to.topic()).size();
+      partitions = producer().partitionsFor(settings.topic()).size();
       // Send the oldest record first and on its own, to find out whether Kafka accepts its
       // timestamp. If it were refused along with other records, later records would overtake them.
       sendAlone(all.getFirst());
@@ -110,7 +110,7 @@ final class KafkaSink implements Sink {
       await(pending);
     } catch (ExecutionException | KafkaException e) {
       close();
-      throw to.kafka().url().failure(e);
+      throw settings.kafka().url().failure(e);
     }
   }
 
@@ -203,7 +203,7 @@ final class KafkaSink implements Sink {
   }
 
   private KafkaProducer<byte[], byte[]> open(int requestBytes, boolean retries) throws IOException {
-    int timeout = to.kafka().timeoutMillis();
+    int timeout = settings.kafka().timeoutMillis();
     Map<String, Object> all = new HashMap<>();
     all.put("acks", "all");
     all.put(
@@ -217,13 +217,13 @@ final class KafkaSink implements Sink {
     all.put("max.block.ms", timeout);
     all.put("buffer.memory", BUFFER_BYTES);
     all.put("max.request.size", requestBytes);
-    return to.kafka().producer(all);
+    return settings.kafka().producer(all);
   }
 
   private ProducerRecord<byte[], byte[]> record(SinkRecord sinkRecord) {
     var record =
         new ProducerRecord<>(
-            to.topic(),
+            settings.topic(),
             partition == null ? null : partition(partition.fill(sinkRecord::value), partitions),
             keepsTime ? sinkRecord.timeMillis() : clock.millis(),
             key.fill(sinkRecord::value).getBytes(UTF_8),

@@ -33,7 +33,7 @@ public final class TokenLogin implements AuthenticateCallbackHandler {
   /// clients with equal `sasl` properties share a login.
   static final String SETTINGS = "sasl.relais.settings";
 
-  private static final long USUAL_SECONDS = 60;
+  private static final long DEFAULT_LIFETIME_SECONDS = 60;
   private static final Pattern SECONDS = Pattern.compile("(\\d{1,15})(\\.\\d+)?");
 
   private record Token(
@@ -76,7 +76,7 @@ public final class TokenLogin implements AuthenticateCallbackHandler {
     String client = requireNonNull(access.username());
     String secret = access.secret().read();
     if (keys.tokenUrl() == null) {
-      return token(secret, client, USUAL_SECONDS);
+      return token(secret, client, DEFAULT_LIFETIME_SECONDS);
     }
     URI url = URI.create(keys.tokenUrl());
     var login =
@@ -98,7 +98,9 @@ public final class TokenLogin implements AuthenticateCallbackHandler {
       }
       Matcher seconds = SECONDS.matcher(response.text("/expires_in"));
       return token(
-          value, client, seconds.matches() ? Long.parseLong(seconds.group(1)) : USUAL_SECONDS);
+          value,
+          client,
+          seconds.matches() ? Long.parseLong(seconds.group(1)) : DEFAULT_LIFETIME_SECONDS);
     }
   }
 

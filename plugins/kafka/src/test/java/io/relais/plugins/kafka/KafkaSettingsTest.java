@@ -39,7 +39,7 @@ class KafkaSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"type=kafka url=kafkas://h topic=t username=u password=hunter2"})
-  void a_sink_compares_its_secrets_but_does_not_show_them(String keys) {
+  void sink_settings_include_secrets_in_equals_but_never_print_them(String keys) {
     Sink.Settings settings = sink(keys);
 
     assertThat(settings).isEqualTo(sink(keys)).isNotEqualTo(sink(keys + "3"));
@@ -47,7 +47,7 @@ class KafkaSettingsTest {
   }
 
   @Test
-  void a_rule_must_have_the_levels_that_key_and_partition_name() {
+  void a_sink_requires_the_topic_levels_that_its_key_and_partition_refer_to() {
     assertThat(
             sink("type=kafka url=kafkas://h topic=t key={site}-{client} partition={line}").levels())
         .containsExactly("site", "line");

@@ -128,7 +128,9 @@ public record LdapDirectory(
         throw new IOException(
             "users must be allowed to read %s in their own entry".formatted(users.attributes()));
       }
-      return hasName(userEntry, username) ? right(userEntry, username) : Finding.OTHER_SPELLING;
+      return hasName(userEntry, username)
+          ? authenticated(userEntry, username)
+          : Finding.OTHER_SPELLING;
     }
 
     private Finding bindThenSearch(LdapUsers.Principal principal, String username, String password)
@@ -147,11 +149,11 @@ public record LdapDirectory(
       }
       Entry userEntry = found.getFirst();
       return hasName(userEntry, username) || hasName(userEntry, principal.name(username))
-          ? right(userEntry, username)
+          ? authenticated(userEntry, username)
           : Finding.OTHER_SPELLING;
     }
 
-    private Finding right(Entry user, String username) throws LDAPException, IOException {
+    private Finding authenticated(Entry user, String username) throws LDAPException, IOException {
       if (groups == null) {
         return new Finding.Right();
       }
@@ -190,7 +192,7 @@ public record LdapDirectory(
         return found.isEmpty() ? new Finding.Unknown() : Finding.OTHER_SPELLING;
       }
       return bind(found.getFirst().getDN(), password)
-          ? right(found.getFirst(), username)
+          ? authenticated(found.getFirst(), username)
           : new Finding.Wrong("wrong password");
     }
 

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 
 /// Finds the groups of a user. The name of a group is its `cn`.
 record LdapGroups(String baseDn, String template) {
-  static final String USUAL_FILTER = "(|(member=${dn})(uniqueMember=${dn})(memberUid=${username}))";
+  static final String DEFAULT_FILTER =
+      "(|(member=${dn})(uniqueMember=${dn})(memberUid=${username}))";
 
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(dn|username)}");
 

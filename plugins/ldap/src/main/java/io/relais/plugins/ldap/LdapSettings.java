@@ -34,7 +34,7 @@ public record LdapSettings(
     @Embedded ConnectionKeys access,
     @Key(value = ConnectionKeys.TIMEOUT, defaultValue = "5s") Duration timeout)
     implements Directory.Settings {
-  private static final String USUAL_FILTER = "(uid=${username})";
+  private static final String DEFAULT_FILTER = "(uid=${username})";
 
   public LdapSettings {
     Violations violations = new Violations();
@@ -61,7 +61,8 @@ public record LdapSettings(
       violations.require(
           LdapUsers.Search.isDn(baseDn), "base-dn", "must look like ou=devices,dc=example,dc=com");
       violations.parses(
-          "filter", () -> LdapUsers.Search.parse(baseDn, requireNonNullElse(filter, USUAL_FILTER)));
+          "filter",
+          () -> LdapUsers.Search.parse(baseDn, requireNonNullElse(filter, DEFAULT_FILTER)));
       violations.require(
           username != null && access.hasPassword(),
           "base-dn",
@@ -79,7 +80,7 @@ public record LdapSettings(
   }
 
   private static LdapGroups groups(String baseDn, @Nullable String filter) {
-    return new LdapGroups(baseDn, requireNonNullElse(filter, LdapGroups.USUAL_FILTER));
+    return new LdapGroups(baseDn, requireNonNullElse(filter, LdapGroups.DEFAULT_FILTER));
   }
 
   /// Parses the URL, and marks it as TLS if StartTLS is on, because StartTLS protects the
@@ -103,7 +104,7 @@ public record LdapSettings(
         userDn != null
             ? withoutAccount(userDn, baseDn)
             : LdapUsers.Search.parse(
-                requireNonNull(baseDn), requireNonNullElse(filter, USUAL_FILTER));
+                requireNonNull(baseDn), requireNonNullElse(filter, DEFAULT_FILTER));
     var remote = Remote.of(access, LdapDirectory::url);
     return new LdapDirectory(
         remote,

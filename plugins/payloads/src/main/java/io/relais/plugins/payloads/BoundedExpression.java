@@ -31,8 +31,8 @@ final class BoundedExpression implements Libraries.Expression {
   private final Jsonata parsed;
   private final Duration timeout;
   private final List<Pattern> patterns = new ArrayList<>();
-  private final List<String> texts = new ArrayList<>();
-  private EvaluationBudget effort;
+  private final List<String> strings = new ArrayList<>();
+  private EvaluationBudget budget;
   private @Nullable Object root;
   private long rootUnits;
   private long millis;
@@ -58,16 +58,16 @@ final class BoundedExpression implements Libraries.Expression {
           "is not a JSONata expression: " + problem(parsed.getErrors().getFirst()));
     }
     this.timeout = timeout;
-    effort = new EvaluationBudget(timeout);
+    budget = new EvaluationBudget(timeout);
     parsed.setValidateInput(false);
     parsed.setOutputConvertNulls(false);
-    new GuardedFunctions(() -> effort, () -> millis).addTo(parsed);
+    new GuardedFunctions(() -> budget, () -> millis).addTo(parsed);
   }
 
   @Override
   public @Nullable Object evaluate(@Nullable Object input, Map<String, ?> variables, long nowMillis)
       throws Unreadable {
-    effort = new EvaluationBudget(timeout);
+    budget = new EvaluationBudget(timeout);
     millis = nowMillis;
     rootUnits = 0;
     root = copy(input);
@@ -76,67 +76,67 @@ final class BoundedExpression implements Libraries.Expression {
     frame.setEvaluateEntryCallback((unused, context, unused2) -> onEntry(context));
     frame.setEvaluateExitCallback((unused, unused2, unused3, result) -> onExit(result));
     try {
-      return effort.<@Nullable Object>withStack(
+      return budget.<@Nullable Object>withStack(
           () -> {
             depth = 0;
             patterns.clear();
-            texts.clear();
+            strings.clear();
             return copy(parsed.evaluate(root, frame));
           });
     } catch (OutOfMemoryError | LinkageError e) {
       throw e;
     } catch (RuntimeException | Error e) { // the library throws a plain Error for some arguments
 
-      effort.throwIfExceeded("The expression");
+      budget.throwIfExceeded("The expression");
       throw new Unreadable(Reason.EXPRESSION, "The expression failed: " + problem(e) + ".");
     } finally {
       root = null;
       patterns.clear();
-      texts.clear();
+      strings.clear();
     }
   }
 
   private void onEntry(@Nullable Object context) {
-    effort.require(++depth <= DEPTH_MAX, "recurses too deeply");
-    effort.spend(EvaluationBudget.STEP);
-    rehearse(context);
+    budget.require(++depth <= DEPTH_MAX, "recurses too deeply");
+    budget.spend(EvaluationBudget.STEP);
+    precheckPatterns(context);
   }
 
   @SuppressWarnings("ReferenceEquality")
   private void onExit(@Nullable Object result) {
     depth--;
     if (result == root) {
-      effort.spend(rootUnits / ROOT_DISCOUNT);
+      budget.spend(rootUnits / ROOT_DISCOUNT);
     } else {
-      weigh(result, 0);
-      rehearse(result);
+      chargeForSize(result, 0);
+      precheckPatterns(result);
     }
   }
 
-  private void weigh(@Nullable Object value, int level) {
-    effort.require(level <= Trees.DEPTH_MAX, "produces a value that is nested too deeply");
-    effort.spend(
+  private void chargeForSize(@Nullable Object value, int level) {
+    budget.require(level <= Trees.DEPTH_MAX, "produces a value that is nested too deeply");
+    budget.spend(
         EvaluationBudget.VALUE + (value instanceof String text ? (long) text.length() : 0));
     if (value instanceof List<?> list) {
-      list.forEach(element -> weigh(element, level + 1));
+      list.forEach(element -> chargeForSize(element, level + 1));
     } else if (value instanceof Map<?, ?> map) {
       map.forEach(
           (key, member) -> {
-            effort.spend(key.toString().length());
-            weigh(member, level + 1);
+            budget.spend(key.toString().length());
+            chargeForSize(member, level + 1);
           });
     }
   }
 
   /// The library runs regular expressions without a limit. So this method first runs each pattern
   /// against each string that the evaluation sees, within the budget.
-  private void rehearse(@Nullable Object value) {
+  private void precheckPatterns(@Nullable Object value) {
     if (value instanceof Pattern pattern && !patterns.contains(pattern)) {
       patterns.add(pattern);
-      texts.forEach(text -> GuardedFunctions.matches(pattern, text, effort));
+      strings.forEach(text -> GuardedFunctions.matches(pattern, text, budget));
     } else if (value instanceof String text) {
-      texts.add(text);
-      patterns.forEach(pattern -> GuardedFunctions.matches(pattern, text, effort));
+      strings.add(text);
+      patterns.forEach(pattern -> GuardedFunctions.matches(pattern, text, budget));
     }
   }
 

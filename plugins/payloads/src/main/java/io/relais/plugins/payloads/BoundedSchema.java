@@ -36,12 +36,12 @@ final class BoundedSchema implements Libraries.Schema {
 
   private final Schema schema;
   private final Duration timeout;
-  private EvaluationBudget effort;
+  private EvaluationBudget budget;
 
   BoundedSchema(String text, Duration timeout) {
     this.timeout = timeout;
     // generous, because the library first has to load its classes
-    effort = new EvaluationBudget(Duration.ofMinutes(1));
+    budget = new EvaluationBudget(Duration.ofMinutes(1));
     SchemaRegistry registry =
         SchemaRegistry.withDefaultDialect(
             SpecificationVersion.DRAFT_2020_12,
@@ -105,17 +105,17 @@ final class BoundedSchema implements Libraries.Schema {
 
   private RegularExpression pattern(String regex) {
     Pattern pattern = Pattern.compile(regex);
-    return text -> effort.withStack(() -> effort.matcher(pattern, text).find());
+    return text -> budget.withStack(() -> budget.matcher(pattern, text).find());
   }
 
   @Override
   public void check(@Nullable Object value) throws Unreadable {
-    effort = new EvaluationBudget(timeout);
+    budget = new EvaluationBudget(timeout);
     String problem;
     try {
       problem = firstError(schema, JsonMapper.shared().readTree(Trees.json(value)));
     } catch (RuntimeException | StackOverflowError e) {
-      effort.throwIfExceeded("The schema");
+      budget.throwIfExceeded("The schema");
       problem =
           requireNonNullElse(e.getMessage(), "the schema refers to itself in an infinite loop");
     }
@@ -130,7 +130,7 @@ final class BoundedSchema implements Libraries.Schema {
         new ExecutionContext(by.createExecutionContext().getExecutionConfig()) {
           @Override
           public void evaluationPathAddLast(String keyword) {
-            effort.spend(EvaluationBudget.STEP);
+            budget.spend(EvaluationBudget.STEP);
             super.evaluationPathAddLast(keyword);
           }
         };

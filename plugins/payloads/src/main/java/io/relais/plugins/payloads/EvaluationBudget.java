@@ -26,17 +26,17 @@ final class EvaluationBudget {
 
   /// Aborts the work from inside a library, which may wrap this exception. So call
   /// [#throwIfExceeded] after any failure.
-  private static final class Exceeded extends RuntimeException {
+  private static final class BudgetExceededException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    Exceeded() {
+    BudgetExceededException() {
       super(null, null, false, false);
     }
   }
 
   private final Duration timeout;
   private long spent;
-  private long looksAt = UNTIMED_UNITS;
+  private long nextCheckUnits = UNTIMED_UNITS;
   private long deadlineNanos;
   private @Nullable String excess;
 
@@ -46,12 +46,12 @@ final class EvaluationBudget {
 
   void spend(long units) {
     spent += Math.min(units, UNITS_MAX + 1);
-    if (spent > looksAt) {
+    if (spent > nextCheckUnits) {
       require(spent <= UNITS_MAX, "needs too many steps or too much memory");
-      if (looksAt == UNTIMED_UNITS) {
+      if (nextCheckUnits == UNTIMED_UNITS) {
         deadlineNanos = System.nanoTime() + timeout.toNanos();
       }
-      looksAt = spent + CHECK_INTERVAL_UNITS;
+      nextCheckUnits = spent + CHECK_INTERVAL_UNITS;
       require(
           System.nanoTime() - deadlineNanos < 0, "takes longer than telemetry.payloads.timeout");
     }
@@ -60,7 +60,7 @@ final class EvaluationBudget {
   void require(boolean condition, String problem) {
     if (!condition) {
       excess = problem;
-      throw new Exceeded();
+      throw new BudgetExceededException();
     }
   }
 

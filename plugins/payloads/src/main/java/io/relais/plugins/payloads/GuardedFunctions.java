@@ -19,11 +19,11 @@ final class GuardedFunctions {
   private static final int MATCH_UNITS = 10 * EvaluationBudget.VALUE;
   private static final Pattern WIDE = Pattern.compile(",[^\\]]*\\d{3}");
 
-  private final Supplier<EvaluationBudget> effort;
+  private final Supplier<EvaluationBudget> budget;
   private final LongSupplier millis;
 
   GuardedFunctions(Supplier<EvaluationBudget> budget, LongSupplier millis) {
-    this.effort = budget;
+    this.budget = budget;
     this.millis = millis;
   }
 
@@ -46,7 +46,7 @@ final class GuardedFunctions {
         "now",
         new Jsonata.JFunction(
             (unused, args) -> {
-              effort.get().spend((long) picture(text(args, 0)));
+              budget.get().spend((long) picture(text(args, 0)));
               return Functions.dateTimeFromMillis(
                   millis.getAsLong(), (String) at(args, 0), (String) at(args, 1));
             },
@@ -70,7 +70,7 @@ final class GuardedFunctions {
           @Override
           @SuppressWarnings("rawtypes")
           public Object call(Object input, List args) {
-            effort.get().spend((long) units.applyAsDouble(args));
+            budget.get().spend((long) units.applyAsDouble(args));
             return super.call(input, args);
           }
         });
@@ -96,7 +96,7 @@ final class GuardedFunctions {
                 ? given
                 : Pattern.compile(text(args, 1), Pattern.LITERAL),
             text(args, 0),
-            effort.get());
+            budget.get());
   }
 
   private double replacing(List<?> args) {

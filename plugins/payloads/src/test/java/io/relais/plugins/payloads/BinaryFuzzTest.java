@@ -46,13 +46,13 @@ class BinaryFuzzTest implements FuzzTarget {
   @Override
   public void parse(byte[] input) {
     for (Decoder decoder : decoders) {
-      if (answer(decoder, input).isEmpty()) {
+      if (jsonOrError(decoder, input).isEmpty()) {
         throw new AssertionError("Neither JSON nor a cause");
       }
     }
   }
 
-  private static String answer(Decoder decoder, byte[] input) {
+  private static String jsonOrError(Decoder decoder, byte[] input) {
     try {
       return Trees.json(
           decoder.decode(Arrival.now("spBv1.0/g/NDATA/e", input, null, _ -> "")).tree());

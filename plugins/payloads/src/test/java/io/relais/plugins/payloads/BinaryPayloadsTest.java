@@ -44,12 +44,13 @@ class BinaryPayloadsTest {
 
   private static String json(Decoder decoder, String topic, String base64) throws Unreadable {
     Decoded decoded =
-        decoder.reveal(Arrival.now(topic, Base64.getDecoder().decode(base64), null, _ -> ""));
+        decoder.decodeForDisplay(
+            Arrival.now(topic, Base64.getDecoder().decode(base64), null, _ -> ""));
     return decoded == null ? "unchanged" : Trees.json(decoded.tree()).replace('"', '\'');
   }
 
   @Test
-  void formats_that_describe_themselves_are_recognized_but_never_in_a_text() throws Unreadable {
+  void self_describing_formats_are_detected_but_never_in_a_text_payload() throws Unreadable {
     var decoder = new Decoder(Format.AUTO, LIBRARIES);
     String both =
         "{'temp':-12.5,'n':-300,'big':9007199254740993,'ok':true,'name':'é','none':null,'list':[1,{'a':2}],'raw':'AQI=','at':";
@@ -63,7 +64,7 @@ class BinaryPayloadsTest {
   }
 
   @Test
-  void protobuf_has_the_defaults_that_were_not_sent() throws Unreadable {
+  void protobuf_fills_in_defaults_for_fields_that_were_not_sent() throws Unreadable {
     var decoder = new Decoder("", Layout.of(Format.AUTO, PROTO, null), LIBRARIES);
 
     assertThat(json(decoder, "t", PROTOBUF))
@@ -84,7 +85,8 @@ class BinaryPayloadsTest {
   }
 
   @Test
-  void an_edition_says_which_missing_fields_are_0_and_a_struct_reads_like_json() throws Unreadable {
+  void a_protobuf_edition_decides_which_missing_fields_are_0_and_a_struct_reads_like_json()
+      throws Unreadable {
     String proto =
         """
         edition = "2023";

@@ -59,7 +59,7 @@ class ExpressionsTest {
         "$replace($pad('', 50000), ' ', $pad('', 50000))",
         "$contains($pad('', 60, 'a'), /(.*a){25}b/)"
       })
-  void greedy_expressions_are_ended(String expression) {
+  void expressions_that_use_too_many_resources_are_aborted(String expression) {
     assertThatThrownBy(() -> result(expression))
         .isInstanceOfSatisfying(
             Unreadable.class, failure -> assertThat(failure.reason()).isEqualTo("too-large"));
@@ -74,14 +74,14 @@ class ExpressionsTest {
         "$contains('a', function() { 1 })",
         "$assert(false, 'no')"
       })
-  void a_failure_belongs_to_its_message(String expression) {
+  void a_failing_expression_makes_its_message_unreadable(String expression) {
     assertThatThrownBy(() -> result(expression))
         .isInstanceOf(Unreadable.class)
         .hasMessageStartingWith("The expression failed");
   }
 
   @Test
-  void a_greedy_schema_is_ended() {
+  void a_schema_check_that_takes_too_many_steps_is_aborted() {
     Libraries.Schema schema = libraries.schema("{\"pattern\": \"(.*a){25}b\"}");
 
     assertThatThrownBy(() -> schema.check("a".repeat(60))).hasMessageContaining("too many steps");
@@ -110,7 +110,8 @@ class ExpressionsTest {
         "https://json-schema.org/draft-07/schema",
         "http://json-schema.org/draft/2019-09/schema#"
       })
-  void a_draft_is_known_in_each_spelling(String draft) throws Unreadable {
+  void a_json_schema_draft_is_recognized_in_each_spelling_of_its_url(String draft)
+      throws Unreadable {
     Libraries.Schema schema =
         libraries.schema("{\"$schema\": \"" + draft + "\", \"items\": [{\"type\": \"number\"}]}");
 

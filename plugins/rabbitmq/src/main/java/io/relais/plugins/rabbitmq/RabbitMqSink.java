@@ -36,7 +36,7 @@ final class RabbitMqSink implements Sink {
   /// socket buffer.
   private static final int PART_BYTES = 256 << 10;
 
-  private final RabbitMqSinkSettings to;
+  private final RabbitMqSinkSettings settings;
   private final Template routingKey;
   private final ConcurrentNavigableMap<Long, SinkRecord> unconfirmed =
       new ConcurrentSkipListMap<>();
@@ -54,35 +54,35 @@ final class RabbitMqSink implements Sink {
   private int partMessages = PART_MESSAGES;
 
   RabbitMqSink(RabbitMqSinkSettings settings) {
-    this.to = settings;
+    this.settings = settings;
     this.conversion = new Conversion(settings.dot());
     this.routingKey = settings.routingKey();
   }
 
   @Override
   public boolean needsPoints() {
-    return to.format() == RecordFormat.POINT;
+    return settings.format() == RecordFormat.POINT;
   }
 
   @Override
   public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
-    to.format().write(batch, receipts, this::send, rejections);
+    settings.format().write(batch, receipts, this::send, rejections);
   }
 
   private void send(List<SinkRecord> all) throws IOException, InterruptedException {
     returned.clear();
     if (connection == null || !connection.isOpen()) {
       close();
-      connection = RabbitMq.connect(to.remote());
-      probe = new PublishProbe(connection, to.exchangeName());
+      connection = RabbitMq.connect(settings.remote());
+      probe = new PublishProbe(connection, settings.exchangeName());
     }
     try {
       Channel open = channel(connection);
-      Watchdog.run(to.remote(), onProgress -> publish(open, all, onProgress));
+      Watchdog.run(settings.remote(), onProgress -> publish(open, all, onProgress));
     } catch (IOException | ShutdownSignalException e) {
       close();
       partMessages = 1;
-      throw RabbitMq.failure(to.remote(), e);
+      throw RabbitMq.failure(settings.remote(), e);
     }
   }
 
@@ -92,14 +92,14 @@ final class RabbitMqSink implements Sink {
       created.confirmSelect();
       created.addReturnListener(message -> returned.add(message.getProperties().getMessageId()));
       created.addConfirmListener(
-          (tag, multiple) -> onAnswer(tag, multiple, true),
-          (tag, multiple) -> onAnswer(tag, multiple, false));
+          (tag, multiple) -> onConfirm(tag, multiple, true),
+          (tag, multiple) -> onConfirm(tag, multiple, false));
       channel = created;
     }
     return channel;
   }
 
-  private void onAnswer(long tag, boolean multiple, boolean isAck) {
+  private void onConfirm(long tag, boolean multiple, boolean isAck) {
     Map<Long, SinkRecord> confirmed = unconfirmed.subMap(multiple ? 0 : tag, true, tag, true);
     for (SinkRecord record : confirmed.values()) {
       if (returned.contains(record.id())) {
@@ -141,7 +141,7 @@ final class RabbitMqSink implements Sink {
 
       unconfirmed.put(open.getNextPublishSeqNo(), record);
       open.basicPublish(
-          to.exchangeName(),
+          settings.exchangeName(),
           key,
           true,
           conversion.properties(record, open.getConnection().getFrameMax()),
@@ -159,7 +159,7 @@ final class RabbitMqSink implements Sink {
 
   private void awaitConfirms(Channel open) throws IOException, InterruptedException {
     try {
-      if (!open.waitForConfirms(to.remote().timeoutMillis())) {
+      if (!open.waitForConfirms(settings.remote().timeoutMillis())) {
         throw new IOException("it refused messages; a queue may be full");
       }
     } catch (TimeoutException e) {

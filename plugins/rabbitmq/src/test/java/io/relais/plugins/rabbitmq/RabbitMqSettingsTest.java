@@ -37,7 +37,7 @@ class RabbitMqSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"type=rabbitmq url=amqps://h username=u password=hunter2"})
-  void a_sink_compares_its_secrets_but_does_not_show_them(String keys) {
+  void sink_settings_include_secrets_in_equals_but_never_print_them(String keys) {
     Sink.Settings settings = sink(keys);
 
     assertThat(settings).isEqualTo(sink(keys)).isNotEqualTo(sink(keys + "3"));

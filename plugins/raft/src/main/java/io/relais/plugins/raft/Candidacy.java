@@ -31,7 +31,7 @@ final class Candidacy {
   private long doubtedTerm = -1;
   private long sinceNanos;
   private long seenTerm;
-  private long standsAtNanos;
+  private long nextElectionNanos;
 
   Candidacy(RatisInternals ratis) {
     this.ratis = ratis;
@@ -60,7 +60,7 @@ final class Candidacy {
     doubtedTerm = term;
     seenTerm = term;
     sinceNanos = now;
-    standsAtNanos = now + before * TURN_NANOS;
+    nextElectionNanos = now + before * TURN_NANOS;
   }
 
   private static List<RaftPeerId> voters(RaftServer.Division division) {
@@ -86,7 +86,7 @@ final class Candidacy {
     boolean isUpToDate =
         localLastEntry == null
             || localLastEntry.compareTo(TermIndex.valueOf(preVote.getCandidateLastEntry())) <= 0;
-    standsAtNanos = System.nanoTime() + (isUpToDate ? TURN_NANOS : 0);
+    nextElectionNanos = System.nanoTime() + (isUpToDate ? TURN_NANOS : 0);
     return isUpToDate;
   }
 
@@ -99,7 +99,7 @@ final class Candidacy {
             && division.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING
             && voters(division).contains(division.getId())
             && hasReplayed(division)) {
-          ratis.stand(division);
+          ratis.becomeCandidate(division);
         }
       }
     }
@@ -114,12 +114,12 @@ final class Candidacy {
     long term = division.getInfo().getCurrentTerm();
     if (term != seenTerm) { // an election is in progress
       seenTerm = term;
-      standsAtNanos = now + TURN_NANOS + 4 * jitter;
+      nextElectionNanos = now + TURN_NANOS + 4 * jitter;
     }
-    if (now - standsAtNanos < 0) {
+    if (now - nextElectionNanos < 0) {
       return false;
     }
-    standsAtNanos = now + RETRY_NANOS + jitter;
+    nextElectionNanos = now + RETRY_NANOS + jitter;
     return true;
   }
 }

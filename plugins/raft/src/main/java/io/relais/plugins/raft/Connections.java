@@ -36,12 +36,12 @@ import org.slf4j.LoggerFactory;
 /// Owner: any thread.
 final class Connections implements RaftServerRpc {
   private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
-  private static final Duration ANSWER_TIME = Duration.ofSeconds(5);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final RaftServer server;
   private final Consensus.Settings settings;
   private final VoteFile voteFile = new VoteFile();
-  private final RaftRequestHandler addressee;
+  private final RaftRequestHandler handler;
   private final Set<Line> accepted = ConcurrentHashMap.newKeySet();
 
   /// One idle connection per member, kept for reuse. With a new handshake, a vote request could
@@ -54,18 +54,18 @@ final class Connections implements RaftServerRpc {
   Connections(RaftServer server, Consensus.Settings settings, Candidacy candidacy) {
     this.server = server;
     this.settings = settings;
-    this.addressee = new RaftRequestHandler(server, voteFile, candidacy);
+    this.handler = new RaftRequestHandler(server, voteFile, candidacy);
   }
 
   @Override
   public void start() {
     settings
         .links()
-        .serveBy(
+        .setServer(
             line -> {
               accepted.add(line);
               try {
-                addressee.serve(line);
+                handler.serve(line);
               } finally {
                 accepted.remove(line);
               }
@@ -78,7 +78,7 @@ final class Connections implements RaftServerRpc {
   /// @throws LogException if the gRPC port is in use
   synchronized void serveOlderMembers() {
     if (grpc == null && !closed && !settings.links().older().isEmpty()) {
-      grpc = GrpcServer.start(server, addressee, settings);
+      grpc = GrpcServer.start(server, handler, settings);
     }
   }
 
@@ -96,26 +96,26 @@ final class Connections implements RaftServerRpc {
     }
   }
 
-  private byte[] ask(RaftRpcRequestProto head, byte[] request) throws IOException {
+  private byte[] sendRequest(RaftRpcRequestProto head, byte[] request) throws IOException {
     String member = head.getReplyId().toStringUtf8();
     Line idleLine = idle.remove(member);
     if (idleLine != null) {
       try {
-        return ask(member, idleLine, request);
+        return sendRequest(member, idleLine, request);
       } catch (InterruptedIOException e) { // timed out, so it is too late for another attempt
         throw e;
       } catch (IOException e) {
         LOG.debug("The idle connection to {} has ended: {}", member, e.toString());
       }
     }
-    return ask(member, open(member), request);
+    return sendRequest(member, open(member), request);
   }
 
-  private byte[] ask(String member, Line line, byte[] request) throws IOException {
+  private byte[] sendRequest(String member, Line line, byte[] request) throws IOException {
     boolean isKept = false;
     try {
       line.send(request);
-      byte[] response = line.receive(Frame.ANSWER_BYTES_MAX, ANSWER_TIME);
+      byte[] response = line.receive(Frame.RESPONSE_BYTES_MAX, RESPONSE_TIMEOUT);
       isKept = idle.putIfAbsent(member, line) == null && !closed;
       return response;
     } finally {
@@ -134,14 +134,14 @@ final class Connections implements RaftServerRpc {
       throw new IOException("This node is still applying its log");
     }
     voteFile.sync(division); // persist this node's vote for itself
-    return Frame.read(ask(head, Frame.VOTE.with(request)), RequestVoteReplyProto.parser());
+    return Frame.read(sendRequest(head, Frame.VOTE.with(request)), RequestVoteReplyProto.parser());
   }
 
   @Override
   public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
       throws IOException {
     return Frame.read(
-        ask(request.getServerRequest(), Frame.APPEND.with(request)),
+        sendRequest(request.getServerRequest(), Frame.APPEND.with(request)),
         AppendEntriesReplyProto.parser());
   }
 
@@ -149,7 +149,7 @@ final class Connections implements RaftServerRpc {
   public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
     return Frame.read(
-        ask(request.getServerRequest(), Frame.CHECKPOINT.with(request)),
+        sendRequest(request.getServerRequest(), Frame.CHECKPOINT.with(request)),
         InstallSnapshotReplyProto.parser());
   }
 
@@ -157,7 +157,7 @@ final class Connections implements RaftServerRpc {
   public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
       throws IOException {
     return Frame.read(
-        ask(request.getServerRequest(), Frame.ELECTION.with(request)),
+        sendRequest(request.getServerRequest(), Frame.ELECTION.with(request)),
         StartLeaderElectionReplyProto.parser());
   }
 
@@ -182,7 +182,7 @@ final class Connections implements RaftServerRpc {
   @Override
   public synchronized void close() throws IOException {
     closed = true;
-    settings.links().serveBy(null);
+    settings.links().setServer(null);
     accepted.forEach(Line::close);
     idle.keySet().forEach(this::forget);
     if (grpc != null) {

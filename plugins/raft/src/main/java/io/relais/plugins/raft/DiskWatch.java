@@ -45,7 +45,7 @@ final class DiskWatch {
   private volatile long syncing = -1;
   private volatile Duration waited = Duration.ZERO;
   private long waitedAtNanos;
-  private long askedNanos = System.nanoTime() - WRITE_MAX.toNanos();
+  private long lastHandOverNanos = System.nanoTime() - WRITE_MAX.toNanos();
 
   DiskWatch(Followers followers) {
     this.followers = followers;
@@ -75,8 +75,8 @@ final class DiskWatch {
     Duration unwritten = writtenByOthers.poll(synced, ofOthers, now);
     Duration unapplied = applied.poll(division.getInfo().getLastAppliedIndex(), committed, now);
     if ((unwritten.compareTo(WRITE_MAX) > 0 || unapplied.compareTo(APPLY_MAX) > 0)
-        && now - askedNanos > WRITE_MAX.toNanos()) {
-      askedNanos = now;
+        && now - lastHandOverNanos > WRITE_MAX.toNanos()) {
+      lastHandOverNanos = now;
       Threads.light().name("relais-hand-over").start(() -> handOver(division, best.getFirst()));
     }
   }

@@ -27,7 +27,7 @@ final class EntryStream implements AutoCloseable {
   /// read from disk.
   private static final int NEW_ENTRIES_MAX = 4;
 
-  final InFlightRequests unanswered = new InFlightRequests();
+  final InFlightRequests inFlight = new InFlightRequests();
   private final Sender sender;
   private final FollowerInfo follower;
   private final Line line;
@@ -39,11 +39,11 @@ final class EntryStream implements AutoCloseable {
   private final Object position = new Object();
 
   // guarded by `writing`; too large to send without blocking the thread that built it
-  private @Nullable Made held;
-  private volatile long told = -1; // the last commit index that was sent
+  private @Nullable PreparedRequest deferred;
+  private volatile long lastSentCommit = -1; // the last commit index that was sent
   private volatile boolean hasEnded;
 
-  private record Made(Frame kind, AppendEntriesRequestProto request) {}
+  private record PreparedRequest(Frame kind, AppendEntriesRequestProto request) {}
 
   EntryStream(Sender sender, Line line) {
     this.sender = sender;
@@ -57,10 +57,10 @@ final class EntryStream implements AutoCloseable {
   /// @return false if something is left for [#sendAll] to send
   boolean trySend() {
     long behind = sender.getRaftLog().getNextIndex() - follower.getNextIndex();
-    if (!(behind > 0 && unanswered.hasRoom()) && !owesCommit()) {
+    if (!(behind > 0 && inFlight.hasRoom()) && !owesCommit()) {
       return true;
     }
-    if (behind > NEW_ENTRIES_MAX || !unanswered.matches() || !writing.tryLock()) {
+    if (behind > NEW_ENTRIES_MAX || !inFlight.matches() || !writing.tryLock()) {
       return false;
     }
     try {
@@ -74,7 +74,7 @@ final class EntryStream implements AutoCloseable {
   }
 
   void sendAll() throws IOException {
-    if (unanswered.isOverdue(opened.elapsedTimeMs())) {
+    if (inFlight.isOverdue(opened.elapsedTimeMs())) {
       throw new IOException("The node is not responding");
     }
     writing.lock();
@@ -86,39 +86,39 @@ final class EntryStream implements AutoCloseable {
   }
 
   private boolean send(boolean mayBlock) throws IOException {
-    for (Made next = held == null ? next() : held; next != null; next = next()) {
-      if (!unanswered.fitsBuffer()) {
+    for (PreparedRequest next = deferred == null ? next() : deferred; next != null; next = next()) {
+      if (!inFlight.fitsBuffer()) {
         if (!mayBlock) {
-          held = next;
+          deferred = next;
           return false;
         }
         sender.onLargeWrite();
       }
-      held = null;
+      deferred = null;
       sender.requireLeading();
       next.kind.send(next.request, line);
     }
     return true;
   }
 
-  private @Nullable Made next() throws IOException {
+  private @Nullable PreparedRequest next() throws IOException {
     synchronized (position) {
       if (hasEnded) {
         throw new IOException("The connection has ended");
       }
       try {
-        AppendEntriesRequestProto request = sender.nextRequest(unanswered.hasRoom());
+        AppendEntriesRequestProto request = sender.nextRequest(inFlight.hasRoom());
         if (request == null) {
           return notice();
         }
-        unanswered.onRequest(
+        inFlight.onRequest(
             request.getServerRequest().getCallId(),
             request.getEntriesCount() == 0
                 ? InFlightRequests.NO_ENTRY
                 : request.getEntries(0).getIndex(),
             request.getSerializedSize(),
             opened.elapsedTimeMs());
-        return new Made(Frame.APPEND, request);
+        return new PreparedRequest(Frame.APPEND, request);
       } catch (IllegalArgumentException
           | IllegalStateException e) { // the log was closed or truncated
         throw new IOException(e);
@@ -129,18 +129,19 @@ final class EntryStream implements AutoCloseable {
   /// Builds a commit notice, or returns null if none is due. Ratis itself only reports a commit
   /// with the next entry or heartbeat, so the follower's clients would wait for up to half a
   /// second.
-  private @Nullable Made notice() {
+  private @Nullable PreparedRequest notice() {
     if (!owesCommit()) {
       return null;
     }
-    told = usableCommit();
-    AppendEntriesRequestProto notice = sender.withoutEntries(sender.getPrevious(told + 1));
-    unanswered.onNotice(notice.getSerializedSize());
-    return new Made(Frame.NOTICE, notice);
+    lastSentCommit = usableCommit();
+    AppendEntriesRequestProto notice =
+        sender.withoutEntries(sender.getPrevious(lastSentCommit + 1));
+    inFlight.onNotice(notice.getSerializedSize());
+    return new PreparedRequest(Frame.NOTICE, notice);
   }
 
   private boolean owesCommit() {
-    return usableCommit() > told && unanswered.matches();
+    return usableCommit() > lastSentCommit && inFlight.matches();
   }
 
   /// Returns the commit index, capped at the follower's match index, because the follower can only
@@ -160,7 +161,7 @@ final class EntryStream implements AutoCloseable {
       while (!hasEnded) {
         onReply(
             Frame.read(
-                line.receive(Frame.ANSWER_BYTES_MAX, Duration.ZERO),
+                line.receive(Frame.RESPONSE_BYTES_MAX, Duration.ZERO),
                 AppendEntriesReplyProto.parser()));
       }
     } catch (IOException | RuntimeException e) {
@@ -175,7 +176,7 @@ final class EntryStream implements AutoCloseable {
       }
       boolean isAccepted = reply.getResult() == AppendResult.SUCCESS;
       OptionalLong first =
-          unanswered.onAnswer(
+          inFlight.onResponse(
               reply.getServerReply().getCallId(), isAccepted, opened.elapsedTimeMs());
       if (isAccepted) {
         follower.updateNextIndex(reply.getMatchIndex() + 1);
@@ -203,7 +204,7 @@ final class EntryStream implements AutoCloseable {
   public void close() {
     abort();
     synchronized (position) {
-      unanswered.firstEntry().ifPresent(follower::setNextIndex);
+      inFlight.firstEntry().ifPresent(follower::setNextIndex);
     }
   }
 }

@@ -18,7 +18,7 @@ enum Frame {
   ELECTION;
 
   static final int REQUEST_BYTES_MAX = RaftSettings.ENTRY_BYTES_MAX + (1 << 20);
-  static final int ANSWER_BYTES_MAX = 64 << 10;
+  static final int RESPONSE_BYTES_MAX = 64 << 10;
   private static final int COPIED_BYTES_MAX = 64 << 10;
   private static final List<Frame> ALL = List.of(values());
 

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 final class GrpcLine implements Line {
   private final ManagedChannel channel;
   private final RaftServerProtocolServiceStub calls;
-  private final BlockingQueue<CompletableFuture<byte[]>> answers = new LinkedBlockingQueue<>();
+  private final BlockingQueue<CompletableFuture<byte[]>> responses = new LinkedBlockingQueue<>();
   private @Nullable StreamObserver<AppendEntriesRequestProto> appends; // guarded by `this`
 
   private GrpcLine(ManagedChannel channel) {
@@ -69,33 +69,35 @@ final class GrpcLine implements Line {
     switch (kind) {
       case APPEND, NOTICE -> {
         if (appends == null) {
-          appends = calls.appendEntries(answersOf(Frame.APPEND));
+          appends = calls.appendEntries(responseObserver(Frame.APPEND));
         }
         appends.onNext(Frame.read(frame, AppendEntriesRequestProto.parser()));
       }
       case CHECKPOINT -> {
-        StreamObserver<InstallSnapshotRequestProto> offer = calls.installSnapshot(answersOf(kind));
+        StreamObserver<InstallSnapshotRequestProto> offer =
+            calls.installSnapshot(responseObserver(kind));
         offer.onNext(Frame.read(frame, InstallSnapshotRequestProto.parser()));
         offer.onCompleted();
       }
       case VOTE ->
-          calls.requestVote(Frame.read(frame, RequestVoteRequestProto.parser()), answersOf(kind));
+          calls.requestVote(
+              Frame.read(frame, RequestVoteRequestProto.parser()), responseObserver(kind));
       case ELECTION ->
           calls.startLeaderElection(
-              Frame.read(frame, StartLeaderElectionRequestProto.parser()), answersOf(kind));
+              Frame.read(frame, StartLeaderElectionRequestProto.parser()), responseObserver(kind));
     }
   }
 
-  private <T extends MessageLite> StreamObserver<T> answersOf(Frame kind) {
+  private <T extends MessageLite> StreamObserver<T> responseObserver(Frame kind) {
     return new StreamObserver<>() {
       @Override
       public void onNext(T response) {
-        answers.add(CompletableFuture.completedFuture(kind.with(response)));
+        responses.add(CompletableFuture.completedFuture(kind.with(response)));
       }
 
       @Override
       public void onError(Throwable cause) {
-        answers.add(CompletableFuture.failedFuture(cause));
+        responses.add(CompletableFuture.failedFuture(cause));
       }
 
       @Override
@@ -112,8 +114,8 @@ final class GrpcLine implements Line {
     try {
       CompletableFuture<byte[]> response =
           timeout.isZero()
-              ? answers.take()
-              : answers.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
+              ? responses.take()
+              : responses.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
       if (response == null) {
         throw new SocketTimeoutException("The node is not responding");
       }
@@ -128,7 +130,7 @@ final class GrpcLine implements Line {
 
   @Override
   public void close() {
-    answers.add(CompletableFuture.failedFuture(new EOFException("The connection is closed")));
+    responses.add(CompletableFuture.failedFuture(new EOFException("The connection is closed")));
     channel.shutdownNow();
   }
 }

@@ -30,7 +30,7 @@ final class InFlightRequests {
   private long written;
   private long read; // bytes that the follower is known to have read
   private long silentSinceMillis;
-  private boolean isHeard;
+  private boolean hasResponded;
   private boolean matches;
 
   synchronized void onRequest(long call, long firstEntry, int bytes, long nowMillis) {
@@ -50,9 +50,9 @@ final class InFlightRequests {
   /// ones, so all in-flight requests are discarded.
   ///
   /// @return the index of the request's first entry, or empty if the request was already discarded
-  synchronized OptionalLong onAnswer(long call, boolean isAccepted, long nowMillis) {
+  synchronized OptionalLong onResponse(long call, boolean isAccepted, long nowMillis) {
     silentSinceMillis = nowMillis;
-    isHeard = true;
+    hasResponded = true;
     Request request = requests.remove(call);
     if (request == null) {
       return OptionalLong.empty();
@@ -86,7 +86,9 @@ final class InFlightRequests {
   }
 
   synchronized boolean hasRoom() {
-    return appends == 0 ? isHeard : matches && appends < APPENDS_MAX && written - read < BYTES_MAX;
+    return appends == 0
+        ? hasResponded
+        : matches && appends < APPENDS_MAX && written - read < BYTES_MAX;
   }
 
   /// Whether all unconfirmed bytes fit into the socket's buffer, so that a write does not block.

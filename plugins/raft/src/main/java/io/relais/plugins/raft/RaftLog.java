@@ -54,7 +54,7 @@ public final class RaftLog implements Consensus.Log {
   private static final long TRANSFER_MILLIS = 3_000;
   private static final long CHECKPOINT_MILLIS = 60_000;
   private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-  private static final long IN_DOUBT_EACH_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long IN_DOUBT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private final Settings settings;
   private final RatisInternals ratis = new RatisInternals();
@@ -94,7 +94,7 @@ public final class RaftLog implements Consensus.Log {
               .build();
       division = server.getDivision(group);
       connections = (Connections) server.getServerRpc();
-      ratis.answerAtOnce(division);
+      ratis.respondInline(division);
     } catch (IOException | CompletionException e) {
       throw failureToOpen(e);
     }
@@ -157,7 +157,7 @@ public final class RaftLog implements Consensus.Log {
             .log("The log was not checked");
       }
       LockSupport.parkNanos(
-          candidacy.doubts(division) ? IN_DOUBT_EACH_NANOS : CHECK_INTERVAL_NANOS);
+          candidacy.doubts(division) ? IN_DOUBT_INTERVAL_NANOS : CHECK_INTERVAL_NANOS);
     }
   }
 
@@ -194,12 +194,12 @@ public final class RaftLog implements Consensus.Log {
   @Override
   public @Nullable String leader() {
     RaftPeerId leader = division.getInfo().getLeaderId();
-    return leader == null || isListeningInVain() ? null : leader.toString();
+    return leader == null || isListenerWithSilentLeader() ? null : leader.toString();
   }
 
   /// Whether this node is a listener (a non-voter) whose leader has been silent for too long. A
   /// voter forgets a silent leader when it starts an election, but a listener never starts one.
-  private boolean isListeningInVain() {
+  private boolean isListenerWithSilentLeader() {
     return division.getInfo().isListener()
         && division
                 .getInfo()
@@ -368,7 +368,7 @@ public final class RaftLog implements Consensus.Log {
             .setListenersInNewConf(
                 peers(members.stream().filter(settings.votes().negate()).toList()))
             .build();
-    ask(
+    execute(
         "The cluster membership could not be changed to " + members,
         () ->
             server.setConfigurationAsync(
@@ -378,7 +378,7 @@ public final class RaftLog implements Consensus.Log {
 
   @Override
   public void transferLeadership(String to) {
-    ask(
+    execute(
         "Leadership could not be transferred to " + to,
         () ->
             server.transferLeadershipAsync(
@@ -409,14 +409,14 @@ public final class RaftLog implements Consensus.Log {
     LockSupport.unpark(watcher);
   }
 
-  private interface Question {
-    CompletableFuture<RaftClientReply> ask() throws IOException;
+  private interface AdminRequest {
+    CompletableFuture<RaftClientReply> execute() throws IOException;
   }
 
-  private static void ask(String failure, Question request) {
+  private static void execute(String failure, AdminRequest request) {
     RaftClientReply reply;
     try {
-      reply = request.ask().join();
+      reply = request.execute().join();
     } catch (IOException | RuntimeException e) {
       throw new LogException(failure, e);
     }

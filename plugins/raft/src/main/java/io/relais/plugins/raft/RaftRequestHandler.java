@@ -46,14 +46,14 @@ final class RaftRequestHandler {
   void serve(Line line) throws IOException {
     try {
       while (true) {
-        answer(line.receive(Frame.REQUEST_BYTES_MAX, Duration.ZERO), line);
+        respond(line.receive(Frame.REQUEST_BYTES_MAX, Duration.ZERO), line);
       }
     } catch (CompletionException | IllegalStateException e) { // for example, while Ratis is closing
       throw new IOException(e);
     }
   }
 
-  private void answer(byte[] frame, Line line) throws IOException {
+  private void respond(byte[] frame, Line line) throws IOException {
     Frame kind = Frame.kindOf(frame);
     switch (kind) {
       case APPEND, NOTICE -> {
@@ -134,7 +134,7 @@ final class RaftRequestHandler {
 
   RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
     RaftServer.Division division = division(request.getServerRequest());
-    RequestVoteReplyProto reply = votes.answer(request);
+    RequestVoteReplyProto reply = votes.respond(request);
     voteFile.sync(division);
     return reply;
   }

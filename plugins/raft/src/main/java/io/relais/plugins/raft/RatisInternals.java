@@ -106,7 +106,7 @@ final class RatisInternals {
 
   /// Makes this node a candidate, as a follower does when its leader has been silent for too long.
   /// The caller must hold the division's monitor.
-  void stand(RaftServer.Division division) {
+  void becomeCandidate(RaftServer.Division division) {
     call(changeToCandidate, division, false);
   }
 
@@ -124,7 +124,7 @@ final class RatisInternals {
 
   /// Makes a follower respond directly on the thread that produces the response. Call this before
   /// the server starts.
-  void answerAtOnce(RaftServer.Division division) {
+  void respondInline(RaftServer.Division division) {
     ((ExecutorService) get(executor, division)).shutdown();
     set(
         executor,

@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
 /// Owner: its own thread, which Ratis starts. Any thread may notify it.
 final class Sender extends LogAppenderBase {
   private static final Logger LOG = LoggerFactory.getLogger(Sender.class);
-  private static final long OFFERS_EACH_MILLIS = 10;
-  private static final long LASTING_MILLIS = 1_000;
+  private static final long OFFER_INTERVAL_MILLIS = 10;
+  private static final long STABLE_CONNECTION_MILLIS = 1_000;
 
   /// The number of consecutive failed reads after which the failure is reported. A single read can
   /// fail just because the log was truncated concurrently.
@@ -104,7 +104,7 @@ final class Sender extends LogAppenderBase {
           pauseAfter(getFollower().getErrorState().getErrorCountToDelay());
         }
       } catch (IOException e) {
-        failures = startTime.elapsedTimeMs() < LASTING_MILLIS ? failures + 1 : 0;
+        failures = startTime.elapsedTimeMs() < STABLE_CONNECTION_MILLIS ? failures + 1 : 0;
         LOG.debug("The log cannot be sent to {}: {}", member, e.toString());
       } finally {
         stream = null;
@@ -144,7 +144,7 @@ final class Sender extends LogAppenderBase {
       case NOT_LEADER -> onFollowerTerm(reply.getTerm());
       default -> LOG.trace("{} has no checkpoint yet: {}", member, reply.getResult());
     }
-    return OFFERS_EACH_MILLIS;
+    return OFFER_INTERVAL_MILLIS;
   }
 
   /// Whether the follower needs a checkpoint. If the follower's checkpoint ends right before the
@@ -306,7 +306,7 @@ final class Sender extends LogAppenderBase {
   @Override
   public boolean hasPendingDataRequests() {
     EntryStream open = stream;
-    return open != null && open.unanswered.hasEntries();
+    return open != null && open.inFlight.hasEntries();
   }
 
   @Override

@@ -29,7 +29,7 @@ final class Votes {
     this.candidacy = candidacy;
   }
 
-  synchronized RequestVoteReplyProto answer(RequestVoteRequestProto request) throws IOException {
+  synchronized RequestVoteReplyProto respond(RequestVoteRequestProto request) throws IOException {
     var head = request.getServerRequest();
     RaftServer.Division division =
         server.getDivision(ProtoUtils.toRaftGroupId(head.getRaftGroupId()));

@@ -117,7 +117,7 @@ class CheckpointTransferTest {
   }
 
   @Test
-  void a_broken_download_continues_with_the_same_checkpoint() throws IOException {
+  void an_interrupted_download_resumes_with_the_same_checkpoint() throws IOException {
     Path file = received.download().resolve("contents");
     breakDownload();
     // differs from n1's file, which shows that these bytes are not sent again
@@ -146,7 +146,7 @@ class CheckpointTransferTest {
   }
 
   @Test
-  void a_damaged_copy_is_deleted_and_its_source_is_told() throws IOException {
+  void a_damaged_copy_is_deleted_and_the_sender_is_notified() throws IOException {
     try (Stream<Path> files = Files.walk(home.resolve("n1/checkpoints"))) {
       Path table = files.filter(file -> file.toString().endsWith(".sst")).findAny().orElseThrow();
       byte[] bytes = Files.readAllBytes(table);

@@ -63,7 +63,8 @@ class DamagedStartTest {
 
   @ParameterizedTest
   @EnumSource
-  void with_healthy_peers_and_an_outdated_list_of_members(Kind verdict) throws IOException {
+  void a_damaged_node_starts_with_healthy_peers_and_an_outdated_member_list(Kind verdict)
+      throws IOException {
     damage("n2", verdict);
     cluster.start("n1", "n3");
 
@@ -74,7 +75,8 @@ class DamagedStartTest {
 
   @ParameterizedTest
   @EnumSource
-  void with_a_lagging_peer_while_the_other_one_is_away(Kind verdict) throws IOException {
+  void a_damaged_node_starts_with_a_lagging_peer_while_the_other_peer_is_offline(Kind verdict)
+      throws IOException {
     damage("n2", verdict);
 
     cluster.launch("n2", ALL);
@@ -228,7 +230,7 @@ class DamagedStartTest {
         Membership membership = requireNonNull(new MembershipFiles(cluster.data(name)).read());
         try (EntryApplier entries =
             new NodeFiles(cluster.data(name), ENGINES).open(membership, Clock.SYSTEM)) {
-          entries.own.state.close();
+          entries.nodeState.state.close();
         }
         apply(FileFault.MISSING, name, "log/.*/log_inprogress_.*");
       }

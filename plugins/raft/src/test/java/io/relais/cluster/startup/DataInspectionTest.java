@@ -163,23 +163,24 @@ class DataInspectionTest {
   }
 
   @Test
-  void every_kind_of_file_has_its_cases() throws IOException {
-    assertThat(without(MEMBER + MEMBER_AFTER_POWER_CUT, "n2")).isEmpty();
-    assertThat(without(SINGLE_NODE, "single")).isEmpty();
+  void the_tables_cover_every_kind_of_file() throws IOException {
+    assertThat(uncoveredFiles(MEMBER + MEMBER_AFTER_POWER_CUT, "n2")).isEmpty();
+    assertThat(uncoveredFiles(SINGLE_NODE, "single")).isEmpty();
   }
 
-  private List<Path> without(String rows, String node) throws IOException {
+  private List<Path> uncoveredFiles(String rows, String node) throws IOException {
     String known = rows.lines().map(row -> row.split(" ", 2)[1]).collect(Collectors.joining("|"));
     return find(samples.current().resolve(node), "(?!(" + known + ")$).+");
   }
 
   @Test
-  void faults_of_a_member() throws IOException {
+  void faults_of_a_member_have_the_expected_outcomes() throws IOException {
     check(MEMBER, samples.current().resolve("n2"));
   }
 
   @Test
-  void faults_of_a_member_after_a_power_cut(@TempDir Path home) throws IOException {
+  void faults_of_a_member_after_a_power_cut_have_the_expected_outcomes(@TempDir Path home)
+      throws IOException {
     Path original = copy(samples.current().resolve("n2"), home.resolve("n2"));
     AppliedMark.delete(original.resolve("log"));
 
@@ -189,7 +190,8 @@ class DataInspectionTest {
   /// This test cannot count the documents, because only the external log's server has the newest
   /// entries.
   @Test
-  void faults_of_a_member_with_an_external_log(@TempDir Path home) throws IOException {
+  void faults_of_a_member_with_an_external_log_have_the_expected_outcomes(@TempDir Path home)
+      throws IOException {
     samples = shared.withExternalLog("n2", home);
     Path original = samples.current().resolve("n2");
     Membership external = new MembershipFiles(original).read();
@@ -205,12 +207,12 @@ class DataInspectionTest {
   }
 
   @Test
-  void faults_of_a_single_node() throws IOException {
+  void faults_of_a_single_node_have_the_expected_outcomes() throws IOException {
     check(SINGLE_NODE, samples.current().resolve("single"));
   }
 
   @Test
-  void faults_of_two_folders() throws IOException {
+  void faults_in_two_folders_have_the_expected_outcomes() throws IOException {
     var found = new StringBuilder();
     for (String row : PAIRS.lines().toList()) {
       String[] words = row.split(" ", 3);
@@ -240,14 +242,14 @@ class DataInspectionTest {
   }
 
   @Test
-  void an_old_snapshot_of_the_whole_directory_is_an_exception() throws IOException {
+  void an_old_snapshot_of_the_whole_directory_is_not_detected() throws IOException {
     copy(samples.older().resolve("n2"), data);
 
     assertThat(outcome()).isEqualTo('X');
   }
 
   @Test
-  void a_cut_above_the_marks_is_an_exception() throws IOException {
+  void a_log_truncated_after_the_marked_positions_is_not_detected() throws IOException {
     copy(samples.current().resolve("n2"), data);
     for (String unsynced : List.of("log/tables", "log/.*/synced", "state/.*[.]log")) {
       apply(FileFault.EMPTY, unsynced, "n2");
@@ -284,7 +286,8 @@ class DataInspectionTest {
   }
 
   @Test
-  void an_unreadable_membership_is_no_reason_to_move_the_data_away() throws IOException {
+  void an_unreadable_membership_file_advises_checking_the_disk_instead_of_moving_the_data()
+      throws IOException {
     copy(samples.current().resolve("n2"), data);
 
     apply(FileFault.UNREADABLE, "membership", "n2");
@@ -293,7 +296,7 @@ class DataInspectionTest {
   }
 
   @Test
-  void after_a_read_error_the_table_files_decide() throws IOException {
+  void after_a_read_error_the_verdict_depends_on_verifying_the_table_files() throws IOException {
     copy(samples.current().resolve("n2"), data);
     new MembershipFiles(data).requestVerification();
     assertThat(outcome()).isEqualTo('i');
@@ -307,7 +310,7 @@ class DataInspectionTest {
   }
 
   @Test
-  void a_diverged_node_stays_a_witness_and_needs_its_votes_for_that() throws IOException {
+  void a_diverged_node_stays_a_witness_only_while_it_has_its_vote_file() throws IOException {
     var files = new MembershipFiles(copy(samples.current().resolve("n2"), data));
     files.write(requireNonNull(files.read()).in(Membership.Phase.DIFFERING));
     files.requestVerification();
@@ -409,7 +412,8 @@ class DataInspectionTest {
   }
 
   @Test
-  void a_member_of_version_1_2_with_only_its_tables_is_an_exception() throws IOException {
+  void a_member_of_version_1_2_with_only_its_tables_is_mistaken_for_a_single_node()
+      throws IOException {
     new MembershipFiles(copy(samples.current().resolve("n2"), data)).deleteCopy();
 
     apply(FileFault.MISSING, "log", "n2");
@@ -509,7 +513,7 @@ class DataInspectionTest {
     var files = new NodeFiles(data, ENGINES);
     files.follow(verdict);
     try (EntryApplier entries = files.open(membership, Clock.SYSTEM);
-        Tables tables = entries.own.tables) {
+        Tables tables = entries.nodeState.tables) {
       var log = ENGINES.consensus().stored(files.logFolder, membership.cluster());
       log.read(entries.last().index(), Long.MAX_VALUE, entries::replay);
       return countDocuments(tables);

@@ -34,11 +34,11 @@ class NodeFilesTest {
   private static final UUID CLUSTER = new UUID(0, 1);
 
   private final Path data;
-  private final Path kept;
+  private final Path setAside;
 
   NodeFilesTest(@TempDir Path data) throws IOException {
     this.data = data;
-    kept = data.resolve(DataDirectory.BEFORE_REPAIR);
+    setAside = data.resolve(DataDirectory.BEFORE_REPAIR);
     fill(5);
   }
 
@@ -61,9 +61,9 @@ class NodeFilesTest {
     assertThat(open().hasTables()).isFalse();
     assertThat(open().checkpoints.newest()).isEqualTo(Position.NONE);
     assertThat(data.resolve("log")).doesNotExist();
-    assertThat(kept.resolve("state/CURRENT")).exists();
-    assertThat(kept.resolve("checkpoints/%019d-1".formatted(5))).exists();
-    assertThat(kept.resolve("log/cluster")).exists();
+    assertThat(setAside.resolve("state/CURRENT")).exists();
+    assertThat(setAside.resolve("checkpoints/%019d-1".formatted(5))).exists();
+    assertThat(setAside.resolve("log/cluster")).exists();
     assertThat(new MembershipFiles(data).read()).extracting(Membership::cluster).isEqualTo(CLUSTER);
   }
 
@@ -76,12 +76,12 @@ class NodeFilesTest {
 
     open().deleteDataSetAside(CLUSTER);
 
-    assertThat(kept).doesNotExist();
+    assertThat(setAside).doesNotExist();
   }
 
   @Test
   void a_move_that_a_crash_has_interrupted_is_finished() throws IOException {
-    Files.move(data.resolve("state"), Files.createDirectory(kept).resolve("state"));
+    Files.move(data.resolve("state"), Files.createDirectory(setAside).resolve("state"));
     Files.createDirectory(data.resolve("state"));
 
     open().setDataAside();
@@ -147,7 +147,7 @@ class NodeFilesTest {
     Membership membership = Objects.requireNonNull(verdict.membership());
     try (EntryApplier entries = open().open(membership, Clock.SYSTEM)) {
       assertThat(entries.last()).isEqualTo(new Position(1, 5));
-      entries.own.state.close();
+      entries.nodeState.state.close();
     }
     return verdict.kind() == Verdict.Kind.INTACT ? 0 : 1;
   }

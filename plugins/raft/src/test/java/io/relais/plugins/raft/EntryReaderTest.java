@@ -76,7 +76,7 @@ class EntryReaderTest {
   }
 
   @Test
-  void every_flipped_bit_and_every_cut_is_an_error() throws IOException {
+  void every_flipped_bit_and_every_truncation_is_an_error() throws IOException {
     EntryReader reader = readerOfFile(List.of(entry(1, 0, 130)));
     byte[] intact = Files.readAllBytes(file);
 

@@ -9,10 +9,10 @@ class InFlightRequestsTest {
   private final InFlightRequests sent = new InFlightRequests();
 
   @BeforeEach
-  void greet() {
+  void completeFirstHeartbeat() {
     sent.onRequest(0, InFlightRequests.NO_ENTRY, 100, 0);
     assertThat(sent.hasRoom()).as("before the follower is heard").isFalse();
-    sent.onAnswer(0, true, 0);
+    sent.onResponse(0, true, 0);
   }
 
   @Test
@@ -21,7 +21,7 @@ class InFlightRequestsTest {
     for (; sent.hasRoom(); call++) {
       sent.onRequest(call, 10 + call, 100, 0);
       sent.onRequest(-call, InFlightRequests.NO_ENTRY, 100, 0);
-      sent.onAnswer(-call, true, 0);
+      sent.onResponse(-call, true, 0);
     }
 
     assertThat(call - 1).isEqualTo(8);
@@ -29,31 +29,31 @@ class InFlightRequestsTest {
   }
 
   @Test
-  void after_a_refusal_one_request_goes_at_a_time_and_later_refusals_do_not_count() {
+  void after_a_refusal_one_request_is_sent_at_a_time_and_stale_refusals_are_ignored() {
     sent.onRequest(1, 11, 100, 0);
     sent.onRequest(2, 12, 100, 0);
 
-    assertThat(sent.onAnswer(1, false, 0)).hasValue(11);
+    assertThat(sent.onResponse(1, false, 0)).hasValue(11);
     sent.onRequest(3, 5, 100, 0);
 
-    assertThat(sent.onAnswer(2, false, 0)).isEmpty();
+    assertThat(sent.onResponse(2, false, 0)).isEmpty();
     assertThat(sent.hasRoom()).isFalse();
     assertThat(sent.firstEntry()).hasValue(5);
   }
 
   @Test
-  void notices_fill_the_socket_until_a_later_request_is_answered() {
+  void notices_count_against_the_socket_buffer_until_a_later_request_gets_a_response() {
     sent.onNotice(20_000);
     sent.onRequest(1, 11, 100, 0);
     assertThat(sent.fitsBuffer()).isFalse();
 
-    sent.onAnswer(1, true, 0);
+    sent.onResponse(1, true, 0);
 
     assertThat(sent.fitsBuffer()).isTrue();
   }
 
   @Test
-  void silence_counts_from_the_first_request_and_a_large_one_gets_more_time() {
+  void the_timeout_starts_at_the_first_request_and_a_large_request_gets_more_time() {
     assertThat(sent.isOverdue(60_000)).isFalse();
     sent.onRequest(1, 11, 100, 60_000);
     sent.onRequest(2, 12, 100, 63_000);

@@ -134,7 +134,7 @@ class PowerCutTest {
   }
 
   @AfterEach
-  void nothingFailed() {
+  void assertNoFailures() {
     assertThat(failures).isEmpty();
   }
 
@@ -222,7 +222,7 @@ class PowerCutTest {
   }
 
   @Test
-  void a_running_node_notes_how_far_its_log_is_synced() {
+  void a_running_node_records_how_far_its_log_is_synced() {
     try (RaftLog log = open("n1")) {
       add(log, 'a');
 
@@ -311,7 +311,7 @@ class PowerCutTest {
           () -> {
             var stub = RaftServerProtocolServiceGrpc.newBlockingStub(channel);
             assertThat(stub.requestVote(request.build()).getServerReply().getSuccess()).isTrue();
-            return hear();
+            return markNotification();
           });
     } finally {
       channel.shutdownNow();
@@ -319,7 +319,7 @@ class PowerCutTest {
   }
 
   @Test
-  void a_term_is_on_the_disk_before_its_leader_gets_an_answer() throws Exception {
+  void a_term_is_on_the_disk_before_its_leader_gets_a_response() throws Exception {
     var heartbeat =
         AppendEntriesRequestProto.newBuilder().setServerRequest(fromN2()).setLeaderTerm(7).build();
     ManagedChannel channel = channelToN1();
@@ -331,7 +331,7 @@ class PowerCutTest {
             stream.write(heartbeat);
             AppendEntriesReplyProto reply = stream.read(60, TimeUnit.SECONDS);
             assertThat(reply.getServerReply().getSuccess()).isTrue();
-            return hear();
+            return markNotification();
           });
     } finally {
       channel.shutdownNow();
@@ -339,9 +339,10 @@ class PowerCutTest {
   }
 
   @Test
-  void the_vote_of_a_candidate_for_itself_is_on_the_disk_before_it_asks_others() throws Exception {
+  void the_vote_of_a_candidate_for_itself_is_on_the_disk_before_it_requests_votes()
+      throws Exception {
     var isRecording = new AtomicBoolean();
-    var voteRequested = new CompletableFuture<Heard>();
+    var voteRequested = new CompletableFuture<PeerNotified>();
     var voter =
         new RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase() {
           @Override
@@ -349,7 +350,7 @@ class PowerCutTest {
               RequestVoteRequestProto request,
               StreamObserver<RequestVoteReplyProto> responseObserver) {
             if (!request.getPreVote()) {
-              voteRequested.complete(hear());
+              voteRequested.complete(markNotification());
             }
             var reply = RequestVoteReplyProto.newBuilder();
             reply
@@ -374,10 +375,10 @@ class PowerCutTest {
   }
 
   /// A flight recorder event that marks the moment when the other node learns of a change.
-  private static final class Heard extends Event {}
+  private static final class PeerNotified extends Event {}
 
-  private static Heard hear() {
-    var event = new Heard();
+  private static PeerNotified markNotification() {
+    var event = new PeerNotified();
     event.begin();
     event.end();
     return event;
@@ -385,11 +386,11 @@ class PowerCutTest {
 
   /// Runs `action`, and asserts that the vote file and its folder were synced before the event that
   /// `action` returns. The flight recorder records the syncs of this process.
-  private void assertVoteFileIsSyncedBefore(Callable<Heard> action) throws Exception {
+  private void assertVoteFileIsSyncedBefore(Callable<PeerNotified> action) throws Exception {
     Path dump = folder.resolve("syncs.jfr");
     try (var recording = new Recording()) {
       recording.enable("jdk.FileForce").withoutThreshold();
-      recording.enable(Heard.class);
+      recording.enable(PeerNotified.class);
       recording.start();
       action.call().commit();
       recording.dump(dump);

@@ -81,12 +81,12 @@ class RaftLogTest {
     static final Checkpoint NONE = new Checkpoint(Position.NONE, List.of());
   }
 
-  private final class Remembering implements Replica {
+  private final class RecordingReplica implements Replica {
     private final String node;
     private final List<String> entries;
     private Position last;
 
-    Remembering(String node) {
+    RecordingReplica(String node) {
       this.node = node;
       Checkpoint newest = checkpoints.getOrDefault(node, Checkpoint.NONE);
       this.entries = new ArrayList<>(newest.entries);
@@ -128,7 +128,7 @@ class RaftLogTest {
   @TempDir Path folder;
   private final Map<String, InetSocketAddress> addresses = new TreeMap<>();
   private final Map<String, Checkpoint> checkpoints = new ConcurrentHashMap<>();
-  private final Map<String, Remembering> replicas = new TreeMap<>();
+  private final Map<String, RecordingReplica> replicas = new TreeMap<>();
   private final Map<String, RaftLog> logs = new ConcurrentSkipListMap<>();
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final Map<String, TestLinks> links = new TreeMap<>();
@@ -160,7 +160,7 @@ class RaftLogTest {
   }
 
   private void open(String node, List<String> founders) {
-    var replica = new Remembering(node);
+    var replica = new RecordingReplica(node);
     replicas.put(node, replica);
     logs.put(
         node, new RaftLog(settings(node, folder.resolve(node), founders), replica, failures::add));
@@ -241,7 +241,7 @@ class RaftLogTest {
   }
 
   private List<String> entries(String node) {
-    Remembering replica = replicas.get(node);
+    RecordingReplica replica = replicas.get(node);
     return replica == null ? List.of() : replica.entries();
   }
 
@@ -365,7 +365,7 @@ class RaftLogTest {
   }
 
   @Test
-  void a_frame_that_cannot_be_read_ends_only_its_connection() throws IOException {
+  void a_malformed_frame_closes_only_its_connection() throws IOException {
     for (byte[] frame : new byte[][] {{}, {99}, {0, -1, -1}, {0}, {2}}) {
       try (var line = links("n4").open(leader())) {
         line.send(frame);
@@ -378,7 +378,7 @@ class RaftLogTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void entries_survive_the_leader_and_reach_who_was_away(boolean isOlder) {
+  void entries_survive_a_leader_change_and_reach_a_node_that_was_offline(boolean isOlder) {
     useGrpc(isOlder);
     add("a");
     String first = leader();
@@ -629,7 +629,7 @@ class RaftLogTest {
   }
 
   @Test
-  void a_node_votes_for_a_member_that_joined_while_it_was_away() {
+  void a_node_votes_for_a_member_that_joined_while_it_was_offline() {
     add("a");
     await(() -> entries("n3").contains("a"));
     stop("n3");
@@ -651,7 +651,7 @@ class RaftLogTest {
   }
 
   @Test
-  void a_second_node_votes_although_it_has_not_heard_that_it_is_a_member() throws IOException {
+  void a_second_node_votes_although_it_does_not_know_yet_that_it_is_a_member() throws IOException {
     closeAll();
     logs.clear();
     folder = folder.resolve("growing");
@@ -678,7 +678,7 @@ class RaftLogTest {
   }
 
   @Test
-  void a_node_votes_once_in_a_term_also_for_unknown_candidates() throws IOException {
+  void a_node_votes_only_once_per_term_even_for_unknown_candidates() throws IOException {
     add("a");
     ALL.forEach(this::stop);
     open("n1", List.of());
@@ -739,7 +739,7 @@ class RaftLogTest {
   /// Opens a node with a separate, initially empty log folder. The node gets no founders, because
   /// it must not vote before it has caught up.
   private void openEmptied(String node) {
-    var replica = new Remembering(node);
+    var replica = new RecordingReplica(node);
     replicas.put(node, replica);
     logs.put(
         node,
@@ -748,7 +748,7 @@ class RaftLogTest {
   }
 
   @Test
-  void a_port_that_is_in_use_is_named() throws IOException {
+  void the_error_for_a_port_in_use_names_the_port() throws IOException {
     try (var taken = new ServerSocket()) {
       links("n4").older = Set.of("n1");
       taken.bind(addresses.get("n4"));

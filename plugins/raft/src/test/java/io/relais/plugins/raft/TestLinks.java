@@ -64,8 +64,8 @@ final class TestLinks implements LogLinks, Peers.Duties, AutoCloseable {
   }
 
   @Override
-  public void serveBy(LogLinks.@Nullable Server server) {
-    peers.logLinks().serveBy(server);
+  public void setServer(LogLinks.@Nullable Server server) {
+    peers.logLinks().setServer(server);
   }
 
   @Override

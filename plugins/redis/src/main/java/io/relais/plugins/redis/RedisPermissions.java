@@ -44,7 +44,7 @@ final class RedisPermissions implements PermissionSource {
 
   @Override
   public Permissions fetch(TopicQuestion request) throws IOException {
-    return links.ask(redis -> fetch(redis, request), () -> true);
+    return links.runQuery(redis -> fetch(redis, request), () -> true);
   }
 
   private Permissions fetch(Jedis redis, TopicQuestion request) throws IOException {

@@ -45,23 +45,23 @@ final class RedisSink implements Sink {
       Pattern.compile("WRONGTYPE|NOPERM.*\\bkeys?\\b|ERR.*(exhausted|too large|exceeds maximum)");
 
   private final Receipts<SinkRecord> receipts = new Receipts<>(SinkRecord::id);
-  private final RedisSinkSettings to;
+  private final RedisSinkSettings settings;
   private final Template stream;
   private @Nullable Jedis redis;
 
   RedisSink(RedisSinkSettings settings) {
-    this.to = settings;
+    this.settings = settings;
     this.stream = new Template(settings.stream());
   }
 
   @Override
   public boolean needsPoints() {
-    return to.format() == RecordFormat.POINT;
+    return settings.format() == RecordFormat.POINT;
   }
 
   @Override
   public void write(Batch batch, Rejections rejections) throws IOException, InterruptedException {
-    to.format().write(batch, receipts, this::send, rejections);
+    settings.format().write(batch, receipts, this::send, rejections);
   }
 
   private void send(List<SinkRecord> all) throws IOException, InterruptedException {
@@ -81,16 +81,16 @@ final class RedisSink implements Sink {
       throws IOException, InterruptedException {
     for (int hangUps = 0; hangUps < HANG_UPS_MAX; hangUps++) {
       if (redis == null) {
-        redis = Redis.connect(to.remote());
+        redis = Redis.connect(settings.remote());
       }
       Jedis open = redis;
       try {
-        Watchdog.run(to.remote(), unused -> add(open.pipelined(), part));
+        Watchdog.run(settings.remote(), unused -> add(open.pipelined(), part));
         return;
       } catch (IOException | JedisException e) {
         close();
         if (!isLarge || !isHangUp(e)) {
-          throw to.remote().failure(e);
+          throw settings.remote().failure(e);
         }
       }
     }
@@ -108,9 +108,9 @@ final class RedisSink implements Sink {
 
   private void add(Pipeline pipeline, List<SinkRecord> part) {
     XAddParams trimming =
-        to.maxLength() == 0
+        settings.maxLength() == 0
             ? new XAddParams()
-            : new XAddParams().maxLen(to.maxLength()).approximateTrimming();
+            : new XAddParams().maxLen(settings.maxLength()).approximateTrimming();
     part.forEach(
         record ->
             pipeline.xadd(stream.fill(record::value).getBytes(UTF_8), trimming, fields(record)));

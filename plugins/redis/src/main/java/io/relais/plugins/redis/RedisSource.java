@@ -135,7 +135,7 @@ record RedisSource(Remote remote, String stream, String group, boolean fromEarli
       List<?> entry = (List<?>) entries.get(i);
       ids[i] = (byte[]) entry.getFirst();
       if (entry.get(1) instanceof List<?> fields) {
-        records.add(arrival(fields, context.payloadBytesMax()));
+        records.add(toRecord(fields, context.payloadBytesMax()));
       } else if (entry.get(1) == BoundedConnection.Skipped.TOO_LARGE) {
         context.onRejected(
             "An entry has more than %d bytes (limits.payload-bytes)"
@@ -150,7 +150,7 @@ record RedisSource(Remote remote, String stream, String group, boolean fromEarli
 
   /// Converts an entry into a record. If the entry has no `payload` field, the payload is a JSON
   /// object of all fields.
-  private static SourceRecord arrival(List<?> fields, int payloadBytesMax) {
+  private static SourceRecord toRecord(List<?> fields, int payloadBytesMax) {
     Map<String, String> textFields = new LinkedHashMap<>();
     byte[] payload = null;
     for (int i = 0; i < fields.size(); i += 2) {

@@ -45,7 +45,7 @@ class RedisSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"type=redis url=rediss://h stream=s password=hunter2"})
-  void a_sink_compares_its_secrets_but_does_not_show_them(String keys) {
+  void sink_settings_include_secrets_in_equals_but_never_print_them(String keys) {
     Sink.Settings settings = sink(keys);
 
     assertThat(settings).isEqualTo(sink(keys)).isNotEqualTo(sink(keys + "3"));

@@ -17,7 +17,7 @@ import org.rocksdb.RocksIterator;
 /// single block, and RocksDB keeps one block in native memory for every file that it searches or
 /// compacts.
 final class BlobFiles {
-  static final String ENDING = ".blob";
+  static final String SUFFIX = ".blob";
 
   /// The minimum size of a value that goes into a blob file. No record is this large with the
   /// default payload limit.
@@ -41,7 +41,7 @@ final class BlobFiles {
   static void checkComplete(RocksDB db, Path folder) throws IOException, RocksDBException {
     for (String name : db.getLiveFiles(false).files) {
       Path file = Path.of(folder.toString(), name);
-      if (name.endsWith(ENDING) && (Files.notExists(file) || !hasFooter(file))) {
+      if (name.endsWith(SUFFIX) && (Files.notExists(file) || !hasFooter(file))) {
         throw StoreException.damage("The file " + file + " is missing or incomplete", null);
       }
     }

@@ -37,9 +37,9 @@ public final class LogCheck {
   private static final int LAST = 4;
   private static final int MASK = 0xa282ead8;
 
-  private long lastWhole = -1; // position of the last batch before the damage
+  private long lastBeforeDamage = -1; // position of the last batch before the damage
   private @Nullable Damage damage;
-  private long firstBehind = -1; // position of the first batch after the damage
+  private long firstAfterDamage = -1; // position of the first batch after the damage
   private boolean wasSynced;
 
   private LogCheck() {}
@@ -103,7 +103,7 @@ public final class LogCheck {
     if (damage != null && !check.wasSynced && cuts) {
       // Do not truncate if a newer WAL file has batches, because RocksDB may no longer need the
       // older, damaged file.
-      if (check.firstBehind < 0 || damage.file().equals(logs.getLast())) {
+      if (check.firstAfterDamage < 0 || damage.file().equals(logs.getLast())) {
         cut(damage, logs);
       }
     }
@@ -187,13 +187,13 @@ public final class LogCheck {
     long position = head.getLong();
     long synced = head.getLong();
     if (damage == null) {
-      lastWhole = position;
+      lastBeforeDamage = position;
       return;
     }
-    if (firstBehind < 0) {
-      firstBehind = position;
+    if (firstAfterDamage < 0) {
+      firstAfterDamage = position;
     }
-    wasSynced |= lastWhole >= 0 && synced > lastWhole || synced >= firstBehind;
+    wasSynced |= lastBeforeDamage >= 0 && synced > lastBeforeDamage || synced >= firstAfterDamage;
   }
 
   /// @return the length of the record's data, or -1 if no complete record starts here

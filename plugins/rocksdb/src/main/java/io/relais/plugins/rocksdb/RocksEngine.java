@@ -54,7 +54,7 @@ public record RocksEngine() implements TableEngine {
       for (Path file : files.toList()) {
         Path target = to.resolve(file.getFileName());
         String name = file.toString();
-        boolean isImmutable = name.endsWith(".sst") || name.endsWith(BlobFiles.ENDING);
+        boolean isImmutable = name.endsWith(".sst") || name.endsWith(BlobFiles.SUFFIX);
         if (!isImmutable || !link(target, file)) {
           Files.copy(file, target);
         }

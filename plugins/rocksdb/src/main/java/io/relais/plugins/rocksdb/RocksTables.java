@@ -53,17 +53,17 @@ public final class RocksTables implements Tables {
   // Use one block cache shard. By default, RocksDB creates 64, none of which could hold the filter
   // of an SST file with millions of small records. Each read of such a file would then load its
   // filter from disk.
-  private static final int CACHE_PARTS_LOG = 0;
+  private static final int CACHE_SHARD_BITS = 0;
 
   // Both sizes are multiples of the memtable size. A compaction merges four level-0 files with the
   // next level, which is equally large, while one more file of each is written. Other compactions
   // are limited to the same total.
-  private static final int LEVEL_BASE_BUFFERS = 4;
-  private static final int MERGED_BUFFERS = 12;
+  private static final int LEVEL_BASE_MEMTABLES = 4;
+  private static final int COMPACTION_MEMTABLES = 12;
 
   // With more level-0 files than this and no space to compact them, `reclaim` does nothing, because
   // too many level-0 files would stop writes.
-  private static final int NEW_FILES_MAX = 16;
+  private static final int LEVEL0_FILES_MAX = 16;
 
   private static final Pattern READ_ERROR =
       Pattern.compile("While (pread|reading) .*Input/output error");
@@ -116,7 +116,7 @@ public final class RocksTables implements Tables {
 
   private static RocksTables open(Path folder, long cacheBytes, boolean readOnly) {
     RocksDB.loadLibrary();
-    var cache = new LRUCache(cacheBytes, CACHE_PARTS_LOG);
+    var cache = new LRUCache(cacheBytes, CACHE_SHARD_BITS);
     var bloom = new BloomFilter(10);
     long writeBufferBytes = writeBufferBytes(folder);
     SstFileManager files = fileManager(folder);
@@ -185,8 +185,8 @@ public final class RocksTables implements Tables {
         .setMemtableWholeKeyFiltering(true)
         .setMemtablePrefixBloomSizeRatio(WRITE_BUFFER_BLOOM)
         .setTargetFileSizeBase(writeBufferBytes)
-        .setMaxBytesForLevelBase(LEVEL_BASE_BUFFERS * writeBufferBytes)
-        .setMaxCompactionBytes(MERGED_BUFFERS * writeBufferBytes)
+        .setMaxBytesForLevelBase(LEVEL_BASE_MEMTABLES * writeBufferBytes)
+        .setMaxCompactionBytes(COMPACTION_MEMTABLES * writeBufferBytes)
         .setCompressionPerLevel(List.of(none, none, lz4, lz4, lz4, lz4, lz4))
         .setLevelCompactionDynamicLevelBytes(true)
         .setMaxBackgroundJobs(2)
@@ -248,7 +248,7 @@ public final class RocksTables implements Tables {
     boolean isCorrupt = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
     boolean isDamage =
         message.contains("No such file or directory")
-            ? isCorrupt || operation.equals("open") || message.contains(BlobFiles.ENDING)
+            ? isCorrupt || operation.equals("open") || message.contains(BlobFiles.SUFFIX)
             : isCorrupt && !message.contains("IO error");
     return isDamage ? StoreException.damage(message, e) : new StoreException(message, e);
   }
@@ -261,11 +261,11 @@ public final class RocksTables implements Tables {
     // Leave room for the WAL while a memtable is being flushed. A limit below the stored size would
     // fail the next flush and all later writes.
     files.setMaxAllowedSpaceUsage(stored + Math.max(free / 2 + 1, free - 2 * writeBufferBytes));
-    return free - toFlush - toMerge(stored);
+    return free - toFlush - compactionBytes(stored);
   }
 
-  private long toMerge(long stored) {
-    return Math.min(stored, MERGED_BUFFERS * writeBufferBytes);
+  private long compactionBytes(long stored) {
+    return Math.min(stored, COMPACTION_MEMTABLES * writeBufferBytes);
   }
 
   private long number(String property) {
@@ -287,8 +287,8 @@ public final class RocksTables implements Tables {
   @Override
   public void reclaim() {
     boolean isStuck =
-        number("rocksdb.num-files-at-level0") > NEW_FILES_MAX
-            && folder.toFile().getUsableSpace() < toMerge(files.getTotalSize());
+        number("rocksdb.num-files-at-level0") > LEVEL0_FILES_MAX
+            && folder.toFile().getUsableSpace() < compactionBytes(files.getTotalSize());
     boolean canFlush =
         number("rocksdb.cur-size-all-mem-tables") < folder.toFile().getUsableSpace() / 2;
     if (isStuck || !canFlush || !reclaiming.compareAndSet(false, true)) {

@@ -70,7 +70,7 @@ class HugeValuesTest {
   }
 
   @Test
-  void table_files_stay_small_and_a_deleted_value_returns_its_space() throws IOException {
+  void table_files_stay_small_and_deleting_a_value_frees_its_space() throws IOException {
     try (Tables tables = openWith(3)) {
       assertThat(files(".sst")).singleElement().matches(file -> file.toFile().length() < 10_000);
       assertThat(tables.settledBytes().orElseThrow()).isGreaterThan(3L * VALUE_BYTES);

@@ -24,11 +24,11 @@ class LogCheckTest {
   @TempDir Path folder;
 
   private Path log;
-  private byte[] whole;
+  private byte[] intactLog;
 
   LogCheckTest() {
     log = Path.of("");
-    whole = new byte[0];
+    intactLog = new byte[0];
   }
 
   /// Creates a write-ahead log without a clean end, by copying the store's files while the store is
@@ -56,26 +56,26 @@ class LogCheckTest {
     try (Stream<Path> files = Files.list(folder.resolve("copy"))) {
       log = files.filter(file -> file.toString().endsWith(".log")).findFirst().orElseThrow();
     }
-    whole = Files.readAllBytes(log);
+    intactLog = Files.readAllBytes(log);
   }
 
   @Test
   @Tag("modules")
-  void a_log_that_is_cut_anywhere_is_no_damage() throws IOException {
-    for (int length = whole.length; length > whole.length - 2048; length--) {
-      Files.write(log, Arrays.copyOf(whole, length));
+  void a_log_that_is_truncated_anywhere_is_not_reported_as_damaged() throws IOException {
+    for (int length = intactLog.length; length > intactLog.length - 2048; length--) {
+      Files.write(log, Arrays.copyOf(intactLog, length));
 
       assertThat(LogCheck.check(folder.resolve("copy"))).as("cut at %d", length).isEmpty();
     }
   }
 
   @Test
-  void a_store_with_a_log_that_is_cut_has_all_whole_commits() throws IOException {
+  void a_store_with_a_truncated_log_has_all_complete_commits() throws IOException {
     int maxCommits = COMMITS;
-    for (int length = whole.length; length > whole.length - 2048; length -= 61) {
+    for (int length = intactLog.length; length > intactLog.length - 2048; length -= 61) {
       Path truncatedStore = folder.resolve("cut" + length);
       copy(truncatedStore);
-      Files.write(truncatedStore.resolve(log.getFileName()), Arrays.copyOf(whole, length));
+      Files.write(truncatedStore.resolve(log.getFileName()), Arrays.copyOf(intactLog, length));
 
       int found;
       try (RocksTables tables = RocksTables.open(truncatedStore, 1 << 20);
@@ -100,11 +100,11 @@ class LogCheckTest {
   }
 
   @Test
-  void a_byte_that_is_flipped_in_the_middle_is_found_with_file_and_place() throws IOException {
+  void a_flipped_bit_in_the_middle_is_reported_with_its_file_and_offset() throws IOException {
     var random = new Random(7);
     for (int i = 0; i < 100; i++) {
-      int at = random.nextInt(whole.length / 2);
-      byte[] flipped = whole.clone();
+      int at = random.nextInt(intactLog.length / 2);
+      byte[] flipped = intactLog.clone();
       flipped[at] ^= (byte) (1 << random.nextInt(8));
       Files.write(log, flipped);
 
@@ -117,12 +117,12 @@ class LogCheckTest {
   }
 
   @Test
-  void an_older_log_that_is_torn_is_cut_too_and_nothing_follows_on_it() throws IOException {
+  void a_torn_older_log_is_truncated_if_the_newer_log_has_no_records() throws IOException {
     Path store = folder.resolve("copy");
     Path newer = log.resolveSibling("999999.log");
-    int torn = whole.length - 3;
+    int torn = intactLog.length - 3;
     for (byte[] newerContent : List.of(new byte[0], new byte[500])) {
-      Files.write(log, Arrays.copyOf(whole, torn));
+      Files.write(log, Arrays.copyOf(intactLog, torn));
       Files.write(newer, newerContent);
 
       assertThat(LogCheck.checkAndCut(store)).isEmpty();
@@ -138,9 +138,9 @@ class LogCheckTest {
   }
 
   @Test
-  void an_older_log_is_damaged_by_a_cut_too() throws IOException {
-    Files.write(log, Arrays.copyOf(whole, whole.length - 3));
-    Files.write(log.resolveSibling("999999.log"), whole);
+  void a_truncated_older_log_is_damaged_if_the_newer_log_has_records() throws IOException {
+    Files.write(log, Arrays.copyOf(intactLog, intactLog.length - 3));
+    Files.write(log.resolveSibling("999999.log"), intactLog);
 
     assertThat(LogCheck.check(folder.resolve("copy")))
         .singleElement()

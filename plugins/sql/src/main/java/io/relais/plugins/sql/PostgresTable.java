@@ -49,7 +49,8 @@ final class PostgresTable {
 
   /// The SQL comment that marks a text column as renamable. If numbers arrive for the same field,
   /// the text column is renamed, and the numbers get the plain name.
-  private static final String YIELDS = "Relais adds _text to this name if numbers arrive";
+  private static final String RENAMABLE_COMMENT =
+      "Relais adds _text to this name if numbers arrive";
 
   private static final String COLUMNS =
       """
@@ -74,8 +75,8 @@ final class PostgresTable {
   private final Map<String, Long> integers = new HashMap<>();
   // the fields that have numeric values in the points being inserted
   private final Set<String> numbers = new HashSet<>();
-  private final Set<String> yielding = new HashSet<>();
-  private final List<String> addedTexts = new ArrayList<>();
+  private final Set<String> renamable = new HashSet<>();
+  private final List<String> addedTextColumns = new ArrayList<>();
   private final MessageDigest digest;
   private int width; // the number of columns, excluding system columns
   private String unplaced = ""; // the last column that could not be added because of the limit
@@ -125,8 +126,8 @@ final class PostgresTable {
           if (maxValue != null) {
             integers.put(result.getString(1), maxValue);
           }
-          if (YIELDS.equals(result.getString(5))) {
-            yielding.add(result.getString(1));
+          if (RENAMABLE_COMMENT.equals(result.getString(5))) {
+            renamable.add(result.getString(1));
           }
         }
       }
@@ -171,8 +172,9 @@ final class PostgresTable {
     if (!additions.isEmpty()) {
       execute("ALTER TABLE " + table + " " + String.join(", ", additions));
     }
-    for (String column : addedTexts) {
-      execute("COMMENT ON COLUMN " + table + "." + quote(column) + " IS '" + YIELDS + "'");
+    for (String column : addedTextColumns) {
+      execute(
+          "COMMENT ON COLUMN " + table + "." + quote(column) + " IS '" + RENAMABLE_COMMENT + "'");
     }
     String names = used.stream().map(PostgresTable::quote).collect(Collectors.joining(", "));
     execute(
@@ -201,7 +203,7 @@ final class PostgresTable {
         }
         String column = identifier(field.name());
         String textColumn = identifier(field.name() + "_text");
-        if (yielding.contains(column) && !columns.containsKey(textColumn)) {
+        if (renamable.contains(column) && !columns.containsKey(textColumn)) {
           execute("ALTER TABLE " + table + " RENAME " + quote(column) + " TO " + quote(textColumn));
           execute("COMMENT ON COLUMN " + table + "." + quote(textColumn) + " IS NULL");
           columns.remove(column);
@@ -248,7 +250,7 @@ final class PostgresTable {
     boolean fits =
         place(row, isNew && numbers.contains(name) ? name + "_text" : name, Kind.TEXT, text);
     if (isNew && columns.containsKey(column)) {
-      addedTexts.add(column);
+      addedTextColumns.add(column);
     }
     return fits;
   }

@@ -31,13 +31,13 @@ final class SqlPermissions implements PermissionSource {
 
   private final SqlServer server;
   private final SqlQuery query;
-  private final boolean isOfGoAuth;
+  private final boolean isGoAuth;
   private final Links<Connection> links;
 
   SqlPermissions(SqlServer server, String text) {
     this.server = server;
     query = parse(text);
-    isOfGoAuth = !text.contains("${");
+    isGoAuth = !text.contains("${");
     links = new Links<>(server.remote(), unused -> server.connect(), SqlServer::close);
   }
 
@@ -67,12 +67,12 @@ final class SqlPermissions implements PermissionSource {
 
   @Override
   public List<String> dependsOn() {
-    return isOfGoAuth ? List.of("username", "action") : query.parameters();
+    return isGoAuth ? List.of("username", "action") : query.parameters();
   }
 
   @Override
   public Permissions fetch(TopicQuestion request) throws IOException {
-    if (!isOfGoAuth) {
+    if (!isGoAuth) {
       return rows(request, 0);
     }
     List<Permissions.Rows> parts = new ArrayList<>();
@@ -84,7 +84,7 @@ final class SqlPermissions implements PermissionSource {
 
   private Permissions.Rows rows(TopicQuestion request, int access) throws IOException {
     try {
-      return links.ask(connection -> rows(connection, request, access), () -> true);
+      return links.runQuery(connection -> rows(connection, request, access), () -> true);
     } catch (IOException e) {
       throw server.remote().failure(e);
     }
@@ -117,7 +117,7 @@ final class SqlPermissions implements PermissionSource {
 
   private Permissions.Rows read(ResultSet rows) throws SQLException {
     List<String> columns = SqlServer.columns(rows);
-    if (isOfGoAuth
+    if (isGoAuth
         ? columns.size() != 1
         : !columns.containsAll(List.of("permission", "action"))
             || !columns.contains("topic") && !columns.contains("topics")) {
@@ -125,11 +125,11 @@ final class SqlPermissions implements PermissionSource {
           "the query returns the columns %s, but it must return %s"
               .formatted(
                   columns,
-                  isOfGoAuth ? "only the topic" : "permission, action, and topic or topics"));
+                  isGoAuth ? "only the topic" : "permission, action, and topic or topics"));
     }
     List<PermissionRow> all = new ArrayList<>();
     while (rows.next()) {
-      all.add(isOfGoAuth ? PermissionRow.allowing(rows.getString(1)) : row(rows, columns));
+      all.add(isGoAuth ? PermissionRow.allowing(rows.getString(1)) : row(rows, columns));
     }
     return new Permissions.Rows(all);
   }

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// @param isVerified whether the server must use TLS with a trusted certificate
 record SqlServer(Remote remote, boolean isVerified) {
-  private static final String ANSWER_BYTES_MAX = String.valueOf(1 << 20);
+  private static final String RESPONSE_BYTES_MAX = String.valueOf(1 << 20);
 
   static SqlServer of(ConnectionKeys keys) {
     Remote remote = Remote.of(keys, SqlDirectory::url);
@@ -65,7 +65,7 @@ record SqlServer(Remote remote, boolean isVerified) {
     properties.setProperty("ApplicationName", "Relais");
     properties.setProperty("connectTimeout", String.valueOf(timeoutSeconds()));
     properties.setProperty("socketTimeout", String.valueOf(timeoutSeconds() + 1));
-    properties.setProperty("maxResultBuffer", ANSWER_BYTES_MAX);
+    properties.setProperty("maxResultBuffer", RESPONSE_BYTES_MAX);
     // for connection poolers; parameters are still bound
     properties.setProperty("prepareThreshold", "0");
     properties.setProperty("logServerErrorDetail", "false"); // the error detail could contain a row
@@ -109,7 +109,7 @@ record SqlServer(Remote remote, boolean isVerified) {
     properties.setProperty("allowPublicKeyRetrieval", String.valueOf(!isVerified));
     properties.setProperty("connectTimeout", String.valueOf(remote.timeoutMillis()));
     properties.setProperty("socketTimeout", String.valueOf((timeoutSeconds() + 1) * 1_000));
-    properties.setProperty("maxAllowedPacket", ANSWER_BYTES_MAX);
+    properties.setProperty("maxAllowedPacket", RESPONSE_BYTES_MAX);
     return requireNonNull(
         new org.mariadb.jdbc.Driver().connect("jdbc:mariadb://" + address + "/", properties));
   }

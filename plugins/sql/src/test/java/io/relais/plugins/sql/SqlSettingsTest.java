@@ -47,7 +47,7 @@ class SqlSettingsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {POSTGRES + "url=postgresql://h password=hunter2"})
-  void a_sink_compares_its_secrets_but_does_not_show_them(String keys) {
+  void sink_settings_include_secrets_in_equals_but_never_print_them(String keys) {
     Sink.Settings settings = sink(keys);
 
     assertThat(settings).isEqualTo(sink(keys)).isNotEqualTo(sink(keys + "3"));

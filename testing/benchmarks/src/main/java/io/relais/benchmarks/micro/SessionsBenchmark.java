@@ -27,7 +27,7 @@ public class SessionsBenchmark {
   private static final long NOW = 1_000_000;
   private static final int EXPIRY_SECONDS = 60;
   private static final int BATCH = 1_000;
-  private static final Effects NOBODY =
+  private static final Effects NO_EFFECTS =
       (Effects)
           Proxy.newProxyInstance(
               Effects.class.getClassLoader(),
@@ -44,7 +44,7 @@ public class SessionsBenchmark {
   private io.relais.storage.State state = open();
 
   private io.relais.storage.State open() {
-    return io.relais.storage.State.open(tables, NOBODY, _ -> {});
+    return io.relais.storage.State.open(tables, NO_EFFECTS, _ -> {});
   }
 
   @Setup(Level.Invocation)

@@ -35,7 +35,7 @@ public class TopicTreeBenchmark {
 
   private final TopicTree<Integer> tree = new TopicTree<>();
   private final String[] topics = new String[TOPICS];
-  private final String[] coming = new String[TOPICS];
+  private final String[] newFilters = new String[TOPICS];
   private int at;
 
   @Setup
@@ -48,7 +48,7 @@ public class TopicTreeBenchmark {
       // tree.
       int n = (int) (i * 7919L % subscriptions);
       topics[i] = "site/%04d/%03d/temperature".formatted(n / BELOW, n % BELOW);
-      coming[i] = "site/%04d/%03d/humidity".formatted(n / BELOW, n % BELOW);
+      newFilters[i] = "site/%04d/%03d/humidity".formatted(n / BELOW, n % BELOW);
     }
   }
 
@@ -75,7 +75,7 @@ public class TopicTreeBenchmark {
   /// Adds a new filter and removes it again, so one operation makes two changes.
   @Benchmark
   public void putAndRemove() {
-    String filter = coming[next()];
+    String filter = newFilters[next()];
     tree.put(filter, at);
     tree.remove(filter);
   }

@@ -48,7 +48,7 @@ final class NodeConnections implements Effects {
     return sharedQueue;
   }
 
-  private void tell(String clientId, long epoch, Consumer<SimulatedConnection> event) {
+  private void dispatch(String clientId, long epoch, Consumer<SimulatedConnection> event) {
     SimulatedConnection connection = byClientId.get(clientId);
     if (connection != null) {
       loop.accept(
@@ -62,12 +62,12 @@ final class NodeConnections implements Effects {
 
   @Override
   public void queued(String clientId, long epoch, QueueEntry entry) {
-    tell(clientId, epoch, SimulatedConnection::sendQueue);
+    dispatch(clientId, epoch, SimulatedConnection::sendQueue);
   }
 
   @Override
   public void taken(String clientId, long epoch) {
-    tell(clientId, epoch, SimulatedConnection::release);
+    dispatch(clientId, epoch, SimulatedConnection::release);
   }
 
   @Override

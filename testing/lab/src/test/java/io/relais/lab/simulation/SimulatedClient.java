@@ -54,13 +54,13 @@ record SimulatedClient(SimulatedCluster cluster, String name) {
   }
 
   /// Opens a connection with `visit`, and opens another whenever the previous one has closed.
-  void keepVisiting(Supplier<SimulatedConnection> visit) {
+  void keepReconnecting(Supplier<SimulatedConnection> visit) {
     visit
         .get()
         .whenClosed(
             () ->
                 cluster.scheduler.after(
                     cluster.scheduler.random.nextInt(RECONNECT_MILLIS_MAX),
-                    () -> keepVisiting(visit)));
+                    () -> keepReconnecting(visit)));
   }
 }

@@ -49,7 +49,7 @@ final class SimulatedLog {
   private final SimulatedCluster cluster;
   private final Scheduler scheduler;
   private final Election election;
-  private final int entriesPerMishap;
+  private final int entriesPerFault;
   private final List<Stored> records = new ArrayList<>();
   private final Map<String, Reader> readers = new TreeMap<>();
   private final CRC32 checksum = new CRC32();
@@ -64,7 +64,7 @@ final class SimulatedLog {
     scheduler = cluster.scheduler;
     election = new Election(cluster);
     type = scheduler.onceIn(3) ? Type.EXTERNAL : Type.RAFT;
-    entriesPerMishap = scheduler.anyOf(List.of(20, 100, 1_000));
+    entriesPerFault = scheduler.anyOf(List.of(20, 100, 1_000));
   }
 
   /// Returns the server of the external log, or null if the nodes store the log themselves.
@@ -142,7 +142,7 @@ final class SimulatedLog {
 
   /// Returns the host that currently accepts and distributes entries: the Raft leader or the
   /// external server. The result is null if Raft has no leader.
-  private @Nullable String keeper() {
+  private @Nullable String logHost() {
     return type == Type.RAFT ? election.leader() : Links.SERVER;
   }
 
@@ -150,7 +150,7 @@ final class SimulatedLog {
     // Only a Raft log knows the members, so only Raft rejects entries from nodes that are not
     // members.
     if (isSealed
-        || !to.equals(keeper())
+        || !to.equals(logHost())
         || !cluster.links.carries(from, to)
         || type == Type.RAFT && !cluster.roster().has(from)) {
       return;
@@ -234,7 +234,7 @@ final class SimulatedLog {
 
     private void readUpTo(int end) {
       isReading = false;
-      String logHost = keeper();
+      String logHost = logHost();
       if (logHost == null || !isOpen() || !receivesFrom(logHost)) {
         return;
       }
@@ -287,10 +287,10 @@ final class SimulatedLog {
       if (to == null) {
         return Receipt.REFUSED;
       }
-      if (scheduler.onceIn(entriesPerMishap)) {
+      if (scheduler.onceIn(entriesPerFault)) {
         send(to, entry, scheduler.random.nextInt(LATE_MILLIS_MAX));
       }
-      if (scheduler.onceIn(entriesPerMishap) || !cluster.links.carries(node.name, to)) {
+      if (scheduler.onceIn(entriesPerFault) || !cluster.links.carries(node.name, to)) {
         return Receipt.UNKNOWN;
       }
       send(to, entry, cluster.links.latencyMillis());

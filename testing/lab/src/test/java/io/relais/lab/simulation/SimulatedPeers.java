@@ -184,7 +184,7 @@ final class SimulatedPeers implements PeerView, PeerChecks.Network {
   }
 
   @Override
-  public String ask(String other, Change change, String member) throws IOException {
+  public String requestChange(String other, Change change, String member) throws IOException {
     return connect(other).peers().duties.onChange(change, member);
   }
 

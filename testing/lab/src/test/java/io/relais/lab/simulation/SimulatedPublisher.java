@@ -27,7 +27,7 @@ final class SimulatedPublisher {
   }
 
   void start() {
-    client.keepVisiting(() -> client.resume(this::onConnected));
+    client.keepReconnecting(() -> client.resume(this::onConnected));
   }
 
   private void onConnected(SimulatedConnection connection) {

@@ -26,7 +26,7 @@ final class SimulatedSubscriber {
   }
 
   void start() {
-    client.keepVisiting(() -> client.resume(this::onConnected));
+    client.keepReconnecting(() -> client.resume(this::onConnected));
   }
 
   boolean isSubscribed() {

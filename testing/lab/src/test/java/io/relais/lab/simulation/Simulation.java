@@ -106,7 +106,7 @@ final class Simulation {
         "the healthy nodes name " + sick + " during " + fault,
         () ->
             fault == Fault.DNS_OUTAGE
-                || readyOthers(sick).stream().allMatch(node -> names(node, sick)));
+                || readyOthers(sick).stream().allMatch(node -> reportsProblemOf(node, sick)));
     cluster.scheduler.runFor(POLL_MILLIS);
   }
 
@@ -116,7 +116,7 @@ final class Simulation {
         .toList();
   }
 
-  private static boolean names(SimulatedNode node, String sick) {
+  private static boolean reportsProblemOf(SimulatedNode node, String sick) {
     return node.applier.store().nodeProblems().stream()
         .anyMatch(problem -> problem.node().equals(sick));
   }
@@ -152,7 +152,9 @@ final class Simulation {
     expect(
         "the others are ready and name it",
         () ->
-            readyOthers(newest.name).stream().filter(node -> names(node, newest.name)).count()
+            readyOthers(newest.name).stream()
+                    .filter(node -> reportsProblemOf(node, newest.name))
+                    .count()
                 == older.size());
     cluster.diverged = null;
     newest.disk.erase();

@@ -67,12 +67,12 @@ final class Workload {
     for (int i = 1; i <= 2; i++) {
       SimulatedClient reader = client("reader" + i);
       String topic = Topics.RETAINED + "q" + i;
-      reader.keepVisiting(() -> visitAsReader(reader, topic));
+      reader.keepReconnecting(() -> visitAsReader(reader, topic));
       SimulatedClient mortal = client("mortal" + i);
-      mortal.keepVisiting(() -> liveAndDie(mortal));
+      mortal.keepReconnecting(() -> liveAndDie(mortal));
     }
     SimulatedClient device = client("device");
-    device.keepVisiting(() -> useNewerFormats(device));
+    device.keepReconnecting(() -> useNewerFormats(device));
     if (hasFeatures) {
       streams.start();
       republisher.start();

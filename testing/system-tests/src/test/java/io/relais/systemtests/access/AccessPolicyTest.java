@@ -46,8 +46,8 @@ class AccessPolicyTest {
     return prefix + "/" + clients.topic();
   }
 
-  private static void awaitQuestion(String subject) {
-    assertThat(POLICY.asked(subject)).succeedsWithin(Duration.ofSeconds(5));
+  private static void awaitPolicyRequest(String subject) {
+    assertThat(POLICY.requested(subject)).succeedsWithin(Duration.ofSeconds(5));
   }
 
   // Connecting
@@ -63,26 +63,26 @@ class AccessPolicyTest {
   }
 
   @EachVersion
-  void a_client_may_connect_once_the_late_answer_is_there(ProtocolVersion version) {
+  void a_client_connects_once_a_delayed_verdict_allows_it(ProtocolVersion version) {
     String id = LATER + clients.id();
     MqttSocket socket = clients.open(version);
     socket.sendConnect(id, options -> options).sendPing();
-    awaitQuestion(id);
+    awaitPolicyRequest(id);
 
-    POLICY.answer(id, Verdict.ALLOW);
+    POLICY.setVerdict(id, Verdict.ALLOW);
 
     assertThat(socket.expect(Packet.Connack.class).reason()).isEqualTo(SUCCESS);
     socket.expect(Packet.Pingresp.class);
   }
 
   @EachVersion
-  void a_late_no_to_a_connect_is_a_refusal(ProtocolVersion version) {
+  void a_delayed_denial_refuses_the_connection(ProtocolVersion version) {
     String id = LATER + clients.id();
     MqttSocket socket = clients.open(version);
     socket.sendConnect(id, options -> options);
-    awaitQuestion(id);
+    awaitPolicyRequest(id);
 
-    POLICY.answer(id, Verdict.DENY);
+    POLICY.setVerdict(id, Verdict.DENY);
 
     assertThat(socket.expectRefused(NOT_AUTHORIZED)).isEqualTo(NOT_AUTHORIZED);
   }
@@ -105,7 +105,7 @@ class AccessPolicyTest {
 
   @EachVersion
   @Conforms({"MQTT-3.1.4-2", "MQTT-3.2.2-6", "v3:MQTT-3.2.2-4", "MQTT-3.2.2-7", "v3:MQTT-3.2.2-5"})
-  void a_refusal_tells_nothing_of_the_session(ProtocolVersion version) {
+  void a_refused_connect_does_not_reveal_whether_a_session_exists(ProtocolVersion version) {
     String id = clients.id();
     MqttSocket owner = clients.open(version);
     owner.connect(
@@ -152,9 +152,9 @@ class AccessPolicyTest {
 
   @EachVersion
   @Conforms({"v3:MQTT-3.3.5-2", "MQIsdp-23"})
-  void a_denied_publish_of_qos_0_goes_nowhere(ProtocolVersion version) {
+  void a_denied_publish_at_qos_0_is_not_delivered(ProtocolVersion version) {
     String topic = topic(DENIED);
-    MqttSocket all = clients.connected(version).subscribe("+/" + below(topic), 0);
+    MqttSocket all = clients.connected(version).subscribe("+/" + withoutFirstLevel(topic), 0);
     MqttSocket publisher = clients.connected(version);
 
     publisher.sendPublish(topic, "no", 0, 0);
@@ -164,15 +164,15 @@ class AccessPolicyTest {
   }
 
   /// Returns the topic without its first level.
-  private static String below(String topic) {
+  private static String withoutFirstLevel(String topic) {
     return topic.substring(topic.indexOf('/') + 1);
   }
 
   @EachVersion
   @Conforms({"v3:MQTT-3.3.5-2", "MQIsdp-23"})
-  void a_denied_publish_of_qos_1_is_acknowledged_and_goes_nowhere(ProtocolVersion version) {
+  void a_denied_publish_at_qos_1_is_acknowledged_but_not_delivered(ProtocolVersion version) {
     String topic = topic(DENIED);
-    MqttSocket all = clients.connected(version).subscribe("+/" + below(topic), 1);
+    MqttSocket all = clients.connected(version).subscribe("+/" + withoutFirstLevel(topic), 1);
     MqttSocket publisher = clients.connected(version);
 
     publisher.sendPublish(topic, "no", 1, 7);
@@ -185,9 +185,9 @@ class AccessPolicyTest {
 
   @EachVersion
   @Conforms({"v3:MQTT-3.3.5-2", "MQIsdp-23"})
-  void a_denied_publish_of_qos_2_is_acknowledged_and_goes_nowhere(ProtocolVersion version) {
+  void a_denied_publish_at_qos_2_is_acknowledged_but_not_delivered(ProtocolVersion version) {
     String topic = topic(DENIED);
-    MqttSocket all = clients.connected(version).subscribe("+/" + below(topic), 2);
+    MqttSocket all = clients.connected(version).subscribe("+/" + withoutFirstLevel(topic), 2);
     MqttSocket publisher = clients.connected(version);
 
     publisher.sendPublish(topic, "no", 2, 7);
@@ -210,17 +210,20 @@ class AccessPolicyTest {
         .send(new Packet.Publish(false, 0, true, topic, 0, Properties.NONE, new byte[] {1}))
         .expectSilence();
 
-    MqttSocket later = clients.connected(version).subscribe("+/" + below(topic), 1);
+    MqttSocket later = clients.connected(version).subscribe("+/" + withoutFirstLevel(topic), 1);
 
     later.expectNothingRetained(clients.connected(version));
   }
 
   @EachVersion
-  void a_will_that_its_client_may_not_publish_goes_nowhere(ProtocolVersion version) {
+  void a_will_that_its_client_may_not_publish_is_discarded(ProtocolVersion version) {
     String denied = topic(DENIED);
     String allowed = clients.topic();
     MqttSocket all =
-        clients.connected(version).subscribe("+/" + below(denied), 1).subscribe(allowed, 1);
+        clients
+            .connected(version)
+            .subscribe("+/" + withoutFirstLevel(denied), 1)
+            .subscribe(allowed, 1);
     String id = clients.id();
     MqttSocket dying = clients.open(version);
     dying.sendConnect(id, options -> options.will(denied, "no", 1, true));
@@ -236,15 +239,15 @@ class AccessPolicyTest {
     assertThat(text(all.receive())).isEqualTo("yes");
     clients
         .connected(version)
-        .subscribe("+/" + below(denied), 1)
+        .subscribe("+/" + withoutFirstLevel(denied), 1)
         .expectNothingRetained(clients.connected(version));
   }
 
   @EachVersion
-  void a_late_answer_keeps_acks_and_messages_in_order(ProtocolVersion version) {
+  void a_delayed_verdict_keeps_acks_and_messages_in_order(ProtocolVersion version) {
     String late = topic(LATER);
-    String now = "now/" + below(late);
-    MqttSocket subscriber = clients.connected(version).subscribe("+/" + below(late), 1);
+    String now = "now/" + withoutFirstLevel(late);
+    MqttSocket subscriber = clients.connected(version).subscribe("+/" + withoutFirstLevel(late), 1);
     MqttSocket publisher = clients.connected(version);
     publisher.sendTogether(
         MqttSocket.publishing(now, "1", 1, 1),
@@ -252,9 +255,9 @@ class AccessPolicyTest {
         MqttSocket.publishing(now, "3", 1, 3),
         MqttSocket.publishing(late, "4", 1, 4),
         MqttSocket.publishing(now, "5", 1, 5));
-    awaitQuestion(late);
+    awaitPolicyRequest(late);
 
-    POLICY.answer(late, Verdict.ALLOW);
+    POLICY.setVerdict(late, Verdict.ALLOW);
 
     for (int i = 1; i <= 5; i++) {
       publisher.expectAck(PacketType.PUBACK, i);
@@ -265,36 +268,37 @@ class AccessPolicyTest {
   }
 
   @Test
-  void a_takeover_counts_although_packets_of_the_old_connection_are_handled_first() {
+  void a_takeover_is_counted_even_if_it_waits_for_packets_of_the_old_connection() {
     String id = clients.id();
     String late = topic(LATER);
     MqttSocket first = clients.open(MQTT_5);
     first.connect(id);
     first.sendTogether(
         MqttSocket.publishing(late, "1", 1, 1), MqttSocket.publishing(clients.topic(), "2", 1, 2));
-    awaitQuestion(late);
+    awaitPolicyRequest(late);
     long before = relais.count(Counter.SESSIONS_TAKEN_OVER);
     MqttSocket second = clients.open(MQTT_5);
     second.sendConnect(id, options -> options);
     second.expectNothingFor(Duration.ofMillis(300)); // the new connection waits for the old one
 
-    POLICY.answer(late, Verdict.ALLOW);
+    POLICY.setVerdict(late, Verdict.ALLOW);
 
     assertThat(second.expect(Packet.Connack.class).reason()).isEqualTo(SUCCESS);
     assertThat(relais.count(Counter.SESSIONS_TAKEN_OVER)).isEqualTo(before + 1);
   }
 
   @EachVersion
-  void a_late_answer_to_each_qos_lets_the_message_through(ProtocolVersion version) {
+  void a_delayed_approval_delivers_the_message_at_each_qos(ProtocolVersion version) {
     for (int qos = 0; qos <= 2; qos++) {
       String late = topic(LATER);
-      MqttSocket subscriber = clients.connected(version).subscribe("+/" + below(late), 2);
+      MqttSocket subscriber =
+          clients.connected(version).subscribe("+/" + withoutFirstLevel(late), 2);
       MqttSocket publisher = clients.connected(version);
       publisher.sendPublish(late, "late", qos, qos == 0 ? 0 : 9);
-      awaitQuestion(late);
+      awaitPolicyRequest(late);
       subscriber.expectSilence();
 
-      POLICY.answer(late, Verdict.ALLOW);
+      POLICY.setVerdict(late, Verdict.ALLOW);
 
       if (qos == 1) {
         publisher.expectAck(PacketType.PUBACK, 9);
@@ -310,15 +314,15 @@ class AccessPolicyTest {
   }
 
   @Test
-  void what_a_publish_asks_of_its_ack_is_remembered_until_a_late_answer() {
+  void a_request_for_the_ack_level_survives_a_delayed_verdict() {
     String late = topic(LATER);
     MqttSocket publisher = clients.connected(MQTT_5);
     publisher.sendTogether(
         publishing(late, 1, Properties.builder().addUser("relais-ack", "?").build()),
         publishing(late, 2, Properties.NONE));
-    awaitQuestion(late);
+    awaitPolicyRequest(late);
 
-    POLICY.answer(late, Verdict.ALLOW);
+    POLICY.setVerdict(late, Verdict.ALLOW);
 
     Packet.Puback first = publisher.expect(Packet.Puback.class);
     Packet.Puback second = publisher.expect(Packet.Puback.class);
@@ -332,16 +336,16 @@ class AccessPolicyTest {
   }
 
   @EachVersion
-  void a_late_no_stops_one_message_and_not_those_behind_it(ProtocolVersion version) {
+  void a_delayed_denial_drops_one_message_but_not_later_ones(ProtocolVersion version) {
     String late = topic(LATER);
-    String now = "now/" + below(late);
-    MqttSocket subscriber = clients.connected(version).subscribe("+/" + below(late), 1);
+    String now = "now/" + withoutFirstLevel(late);
+    MqttSocket subscriber = clients.connected(version).subscribe("+/" + withoutFirstLevel(late), 1);
     MqttSocket publisher = clients.connected(version);
     publisher.sendTogether(
         MqttSocket.publishing(late, "no", 1, 1), MqttSocket.publishing(now, "yes", 1, 2));
-    awaitQuestion(late);
+    awaitPolicyRequest(late);
 
-    POLICY.answer(late, Verdict.DENY);
+    POLICY.setVerdict(late, Verdict.DENY);
 
     Packet.Puback puback = publisher.expect(Packet.Puback.class);
     assertThat(puback.packetId()).isEqualTo(1);
@@ -351,20 +355,21 @@ class AccessPolicyTest {
   }
 
   @EachVersion
-  void an_answer_for_a_client_that_has_gone_meanwhile_changes_nothing(ProtocolVersion version) {
+  void a_verdict_for_a_client_that_has_already_disconnected_changes_nothing(
+      ProtocolVersion version) {
     String late = topic(LATER);
     String gone = clients.topic();
     MqttSocket subscriber =
-        clients.connected(version).subscribe("+/" + below(late), 1).subscribe(gone, 1);
+        clients.connected(version).subscribe("+/" + withoutFirstLevel(late), 1).subscribe(gone, 1);
     MqttSocket publisher =
         clients.connected(version, options -> options.will(gone, "gone", 1, false));
     publisher.sendPublish(late, "too late", 1, 1);
-    awaitQuestion(late);
+    awaitPolicyRequest(late);
     publisher.cut();
 
     // The broker may stop reading while it waits for the verdict, and so notice the closed
     // connection only now.
-    POLICY.answer(late, Verdict.DENY);
+    POLICY.setVerdict(late, Verdict.DENY);
 
     assertThat(text(subscriber.receive())).isEqualTo("gone");
     subscriber.expectNothingFrom(clients.connected(version));
@@ -389,7 +394,7 @@ class AccessPolicyTest {
   }
 
   @Test
-  void a_shared_filter_is_judged_without_its_group() {
+  void a_shared_filter_is_authorized_without_its_group_prefix() {
     MqttSocket socket = clients.connected(MQTT_5);
 
     Packet.Suback suback =
@@ -402,7 +407,7 @@ class AccessPolicyTest {
   }
 
   @EachVersion
-  void a_late_answer_to_a_subscribe_comes_before_what_was_sent_behind_it(ProtocolVersion version) {
+  void a_delayed_suback_precedes_the_responses_to_later_packets(ProtocolVersion version) {
     String late = topic(LATER);
     MqttSocket socket = clients.connected(version);
     socket.sendTogether(
@@ -412,9 +417,9 @@ class AccessPolicyTest {
             List.of(subscription(late + "/#", 1), subscription(topic(DENIED), 1))),
         MqttSocket.publishing("now/" + late, "behind", 1, 6),
         new Packet.Pingreq());
-    awaitQuestion(late + "/#");
+    awaitPolicyRequest(late + "/#");
 
-    POLICY.answer(late + "/#", Verdict.ALLOW);
+    POLICY.setVerdict(late + "/#", Verdict.ALLOW);
 
     Packet.Suback suback = socket.expect(Packet.Suback.class);
     assertThat(suback.packetId()).isEqualTo(5);
@@ -427,10 +432,12 @@ class AccessPolicyTest {
   // Delivery
 
   @EachVersion
-  void what_a_client_may_not_receive_is_left_out_and_the_rest_arrives(ProtocolVersion version) {
+  void messages_that_a_client_may_not_receive_are_skipped_and_the_rest_arrive(
+      ProtocolVersion version) {
     String unseen = topic(UNSEEN);
-    String seen = "seen/" + below(unseen);
-    MqttSocket subscriber = clients.connected(version).subscribe("+/" + below(unseen), 2);
+    String seen = "seen/" + withoutFirstLevel(unseen);
+    MqttSocket subscriber =
+        clients.connected(version).subscribe("+/" + withoutFirstLevel(unseen), 2);
     MqttSocket publisher = clients.connected(version);
 
     for (int qos = 0; qos <= 2; qos++) {
@@ -444,13 +451,13 @@ class AccessPolicyTest {
   }
 
   @EachVersion
-  void what_waited_in_a_session_is_checked_too(ProtocolVersion version) {
+  void messages_queued_in_an_offline_session_are_authorized_too(ProtocolVersion version) {
     String unseen = topic(UNSEEN);
-    String seen = "seen/" + below(unseen);
+    String seen = "seen/" + withoutFirstLevel(unseen);
     String id = clients.id();
     MqttSocket before = clients.open(version);
     before.connect(id, options -> options.persistent());
-    before.subscribe("+/" + below(unseen), 1).disconnect();
+    before.subscribe("+/" + withoutFirstLevel(unseen), 1).disconnect();
     clients.connected(version).publish(unseen, "no", 1).publish(seen, "yes", 1);
 
     MqttSocket back = clients.open(version);
@@ -463,11 +470,12 @@ class AccessPolicyTest {
   @EachVersion
   void a_retained_message_that_a_client_may_not_receive_is_left_out(ProtocolVersion version) {
     String unseen = topic(UNSEEN);
-    String seen = "seen/" + below(unseen);
+    String seen = "seen/" + withoutFirstLevel(unseen);
     MqttSocket publisher =
         clients.connected(version).publishRetained(unseen, "no", 1).publishRetained(seen, "yes", 1);
 
-    MqttSocket subscriber = clients.connected(version).subscribe("+/" + below(unseen), 1);
+    MqttSocket subscriber =
+        clients.connected(version).subscribe("+/" + withoutFirstLevel(unseen), 1);
 
     assertThat(text(subscriber.receive())).isEqualTo("yes");
     subscriber.expectNothingRetained(publisher);

@@ -44,7 +44,7 @@ class AuthorizationTest {
   }
 
   @EachVersion
-  void what_a_rule_allows_is_delivered(ProtocolVersion version) {
+  void a_message_that_a_rule_allows_is_delivered(ProtocolVersion version) {
     String topic = plant() + "/state";
     MqttSocket subscriber = clients.connected(version).subscribe(topic, 1);
 
@@ -54,7 +54,7 @@ class AuthorizationTest {
   }
 
   @EachVersion
-  void what_no_rule_allows_is_published_to_nobody(ProtocolVersion version) {
+  void a_message_that_no_rule_allows_is_not_delivered(ProtocolVersion version) {
     String topic = "of/" + clients.id() + "/x"; // an ID that no client uses
     MqttSocket subscriber = clients.connected(version).subscribe(topic, 1);
     MqttSocket publisher = clients.connected(version);
@@ -67,7 +67,7 @@ class AuthorizationTest {
   }
 
   @EachVersion
-  void a_client_publishes_below_its_own_name_again_and_again(ProtocolVersion version) {
+  void a_client_can_publish_repeatedly_under_its_own_client_id(ProtocolVersion version) {
     String id = clients.id();
     MqttSocket subscriber = clients.connected(version).subscribe("of/" + id + "/#", 1);
     MqttSocket publisher = clients.open(version);
@@ -107,7 +107,7 @@ class AuthorizationTest {
   }
 
   @EachVersion
-  void a_wide_subscription_does_not_get_what_is_denied_to_it(ProtocolVersion version) {
+  void a_wildcard_subscription_gets_no_messages_on_denied_topics(ProtocolVersion version) {
     String plant = plant();
     MqttSocket subscriber = clients.connected(version).subscribe(plant + "/#", 1);
     MqttSocket publisher = clients.connected(version);
@@ -120,7 +120,7 @@ class AuthorizationTest {
   }
 
   @Test
-  void a_session_that_comes_back_does_not_get_what_is_denied_to_it() {
+  void a_resumed_session_gets_no_messages_on_denied_topics() {
     String plant = plant();
     String id = clients.id();
     MqttSocket before = clients.open(MQTT_5);
@@ -139,7 +139,7 @@ class AuthorizationTest {
   }
 
   @EachVersion
-  void a_will_that_its_client_may_not_publish_is_left_out(ProtocolVersion version) {
+  void a_will_that_its_client_may_not_publish_is_discarded(ProtocolVersion version) {
     String topic = "of/" + clients.id() + "/will";
     MqttSocket watcher = clients.connected(version).subscribe(topic, 1);
     MqttSocket mortal =

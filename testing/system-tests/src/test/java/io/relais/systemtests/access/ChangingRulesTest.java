@@ -66,9 +66,9 @@ class ChangingRulesTest {
 
   /// Changes the rules while the broker waits for a verdict, and then allows the request.
   private void changeBeforeAnswering(String subject) {
-    assertThat(policy.asked(subject)).succeedsWithin(Duration.ofSeconds(10));
+    assertThat(policy.requested(subject)).succeedsWithin(Duration.ofSeconds(10));
     change(STRICT);
-    policy.answer(subject, Verdict.ALLOW);
+    policy.setVerdict(subject, Verdict.ALLOW);
   }
 
   @ParameterizedTest
@@ -90,7 +90,7 @@ class ChangingRulesTest {
   }
 
   @Test
-  void a_message_that_was_allowed_before_goes_nowhere_if_it_is_denied_now() {
+  void a_message_that_was_allowed_before_is_not_delivered_if_it_is_denied_now() {
     String topic = clients.topic();
     String late = LATER + "/" + topic;
     keeper.subscribe("+/" + topic, 1);
@@ -118,7 +118,7 @@ class ChangingRulesTest {
   }
 
   @Test
-  void a_will_that_was_allowed_before_does_not_go_out_if_it_is_denied_now() {
+  void a_will_that_was_allowed_before_is_not_published_if_it_is_denied_now() {
     String secret = "secret/" + clients.topic();
     String open = "open/" + clients.topic();
     keeper.subscribe(secret, 1).subscribe(open, 1);
@@ -135,7 +135,7 @@ class ChangingRulesTest {
   }
 
   @Test
-  void what_waits_for_a_client_is_held_back_if_it_is_denied_now() {
+  void a_queued_message_is_not_delivered_if_it_is_denied_now() {
     String secret = "secret/" + clients.topic();
     MqttSocket subscriber =
         clients.connected(MQTT_5, options -> options.property(Property.RECEIVE_MAXIMUM, 1));

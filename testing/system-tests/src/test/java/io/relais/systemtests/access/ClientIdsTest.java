@@ -33,7 +33,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class ClientIdsTest {
   /// The client ID must be the username, optionally followed by `:` and a suffix. Without a
   /// username, the client ID must begin with `guest-`.
-  private static final Rules OWN =
+  private static final Rules OWN_ID_RULES =
       new Rules(
           List.of(
               rule(null, "%u"),
@@ -54,7 +54,7 @@ class ClientIdsTest {
 
   @BeforeEach
   void begin() {
-    relais.administration().access().setPolicy(OWN);
+    relais.administration().access().setPolicy(OWN_ID_RULES);
   }
 
   private static Connecting as(String username, Connecting options) {
@@ -100,7 +100,7 @@ class ClientIdsTest {
   }
 
   @Test
-  void a_client_is_called_as_the_rules_say() {
+  void a_client_id_must_match_the_connect_rules() {
     assertThat(connect("bob:2", "bob")).isEqualTo(SUCCESS);
     assertThat(connect("bobby", "bob")).isEqualTo(NOT_AUTHORIZED);
     assertThat(connect("guest-1", null)).isEqualTo(SUCCESS);
@@ -116,26 +116,26 @@ class ClientIdsTest {
   }
 
   @Test
-  void who_may_not_be_here_by_new_rules_goes_at_once() {
+  void a_client_that_new_rules_deny_is_disconnected_at_once() {
     relais.administration().access().setPolicy(new Rules(List.of()));
     MqttSocket thief = connected("alice", "bob");
     MqttSocket bob = connected("bob", "bob");
 
-    relais.administration().access().setPolicy(OWN);
+    relais.administration().access().setPolicy(OWN_ID_RULES);
 
     assertThat(thief.expect(Packet.Disconnect.class).reason()).isEqualTo(NOT_AUTHORIZED);
     bob.expectSilence();
   }
 
   @Test
-  void who_becomes_another_user_does_not_keep_the_client_id() {
+  void reauthenticating_as_a_user_who_may_not_use_the_client_id_disconnects() {
     MqttSocket socket = clients.open(MQTT_5);
     socket.send(named("alice", new Connecting(MQTT_5, "alice")).packet());
-    socket.send(answer(socket.expect(Packet.Auth.class)));
+    socket.send(responseTo(socket.expect(Packet.Auth.class)));
     assertThat(socket.expect(Packet.Connack.class).reason()).isEqualTo(SUCCESS);
 
     socket.send(auth(ReasonCode.REAUTHENTICATE, "bob".getBytes(UTF_8)));
-    socket.send(answer(socket.expect(Packet.Auth.class)));
+    socket.send(responseTo(socket.expect(Packet.Auth.class)));
 
     assertThat(socket.expect(Packet.Disconnect.class).reason()).isEqualTo(NOT_AUTHORIZED);
   }
@@ -146,7 +146,7 @@ class ClientIdsTest {
         .property(Property.AUTHENTICATION_DATA, username.getBytes(UTF_8));
   }
 
-  private static Packet.Auth answer(Packet.Auth challenge) {
+  private static Packet.Auth responseTo(Packet.Auth challenge) {
     byte[] data = challenge.properties().binary(Property.AUTHENTICATION_DATA);
     return auth(
         ReasonCode.CONTINUE_AUTHENTICATION,

@@ -56,7 +56,7 @@ class EnhancedAuthenticationTest {
   }
 
   /// Returns the correct response to the server's challenge.
-  private static Packet.Auth answer(Packet.Auth challenge) {
+  private static Packet.Auth responseTo(Packet.Auth challenge) {
     return auth(CONTINUE_AUTHENTICATION, METHOD, ChallengeSource.response(data(challenge)));
   }
 
@@ -70,7 +70,7 @@ class EnhancedAuthenticationTest {
   private MqttSocket authenticated(String id, Connecting options) {
     MqttSocket socket = clients.open(MQTT_5);
     socket.send(as("alice", options.id(id)).packet());
-    socket.send(answer(socket.expect(Packet.Auth.class)));
+    socket.send(responseTo(socket.expect(Packet.Auth.class)));
     assertThat(socket.expect(Packet.Connack.class).reason()).isEqualTo(SUCCESS);
     return socket;
   }
@@ -81,14 +81,14 @@ class EnhancedAuthenticationTest {
 
   @Test
   @Conforms({"MQTT-4.12.0-2", "MQTT-4.12.0-5", "MQTT-3.15.2-1", "MQTT-3.2.0-1"})
-  void a_server_that_wants_more_says_so_and_accepts_the_right_answer() {
+  void the_server_sends_a_challenge_and_accepts_the_correct_response() {
     MqttSocket socket = challenged();
 
     Packet.Auth challenge = socket.expect(Packet.Auth.class);
     assertThat(challenge.reason()).isEqualTo(CONTINUE_AUTHENTICATION);
     assertThat(challenge.properties().string(Property.AUTHENTICATION_METHOD)).isEqualTo(METHOD);
     assertThat(new String(data(challenge), UTF_8)).startsWith("challenge ");
-    socket.send(answer(challenge));
+    socket.send(responseTo(challenge));
 
     Packet.Connack connack = socket.expect(Packet.Connack.class);
     assertThat(connack.reason()).isEqualTo(SUCCESS);
@@ -114,7 +114,7 @@ class EnhancedAuthenticationTest {
 
   @Test
   @Conforms("MQTT-3.2.2-6")
-  void a_refused_exchange_tells_nothing_of_the_session() {
+  void a_refused_exchange_does_not_reveal_whether_a_session_exists() {
     String id = clients.id();
     authenticated(id, new Connecting(MQTT_5, id).persistent()).disconnect();
 
@@ -131,7 +131,7 @@ class EnhancedAuthenticationTest {
 
   @Test
   @Conforms("MQTT-3.1.2-30")
-  void a_client_may_leave_within_the_exchange() {
+  void a_client_may_disconnect_during_the_exchange() {
     MqttSocket socket = challenged();
     socket.expect(Packet.Auth.class);
 
@@ -163,7 +163,7 @@ class EnhancedAuthenticationTest {
     assertThat(challenge.properties().string(Property.AUTHENTICATION_METHOD)).isEqualTo(METHOD);
     socket.publish(topic, "meanwhile", 1);
     assertThat(text(socket.receive())).isEqualTo("meanwhile");
-    socket.send(answer(challenge));
+    socket.send(responseTo(challenge));
 
     Packet.Auth done = socket.expect(Packet.Auth.class);
     assertThat(done.reason()).isEqualTo(SUCCESS);
@@ -174,7 +174,7 @@ class EnhancedAuthenticationTest {
 
   @Test
   @Conforms("MQTT-4.12.1-2")
-  void who_fails_to_authenticate_again_is_disconnected_and_its_will_published() {
+  void a_failed_reauthentication_disconnects_the_client_and_publishes_its_will() {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 1);
     String id = clients.id();
@@ -190,7 +190,7 @@ class EnhancedAuthenticationTest {
 
   @Test
   @Conforms("MQTT-4.12.0-7")
-  void who_connected_by_a_password_cannot_send_auth() {
+  void a_client_that_connected_with_a_password_cannot_send_auth() {
     MqttSocket socket =
         clients.connected(
             MQTT_5, options -> options.username("alice").password(ChallengeSource.PASSWORD));
@@ -202,7 +202,7 @@ class EnhancedAuthenticationTest {
 
   @Test
   @Conforms("MQTT-4.12.0-6")
-  void who_connected_by_a_password_gets_no_auth_and_no_method() {
+  void a_client_that_connected_with_a_password_gets_no_auth_packet_or_method() {
     MqttSocket socket = clients.open(MQTT_5);
 
     Packet.Connack connack =

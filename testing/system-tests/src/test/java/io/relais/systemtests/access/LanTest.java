@@ -67,7 +67,8 @@ class LanTest {
 
   @Test
   @Tag("tools")
-  void it_tells_the_next_steps_and_why_devices_are_refused(@TempDir Path data) throws IOException {
+  void the_output_shows_the_next_steps_and_why_devices_are_refused(@TempDir Path data)
+      throws IOException {
     Path password = data.resolve("admin-password");
     try (ServerProcess node = start(data)) {
       String ready = node.awaitReady();

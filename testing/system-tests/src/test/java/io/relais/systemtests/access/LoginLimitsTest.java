@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 class LoginLimitsTest {
   /// A source that leaves the logins of one user pending until the test replies, and abstains for
   /// all other users.
-  private static final class Thinking implements AuthenticationSource {
-    final LinkedBlockingQueue<Reply> asked = new LinkedBlockingQueue<>();
+  private static final class PendingSource implements AuthenticationSource {
+    final LinkedBlockingQueue<Reply> pendingReplies = new LinkedBlockingQueue<>();
 
     @Override
     public String name() {
@@ -44,7 +44,7 @@ class LoginLimitsTest {
     public void authenticate(
         Client client, @Nullable String username, byte @Nullable [] password, Reply reply) {
       if ("thought-about".equals(username)) {
-        asked.add(reply);
+        pendingReplies.add(reply);
       } else {
         reply.accept(Answer.ABSTAIN);
       }
@@ -52,8 +52,9 @@ class LoginLimitsTest {
   }
 
   @Test
-  void who_guesses_is_refused_and_who_left_is_noticed_and_both_are_counted() throws Exception {
-    var source = new Thinking();
+  void password_guessing_is_refused_abandoned_logins_are_detected_and_both_are_counted()
+      throws Exception {
+    var source = new PendingSource();
     try (var relais =
             EmbeddedRelais.start(List.of(source), Policy.OPEN, "authentication.wrong-passwords=2");
         var clients = new Clients(relais);
@@ -61,17 +62,20 @@ class LoginLimitsTest {
       api.post("/api/v1/users", json("{'username': 'ann', 'password': 'anns password'}")).is(201);
 
       MqttSocket leaving = connecting(clients, MQTT_5, "thought-about", "x");
-      Reply reply = Objects.requireNonNull(source.asked.poll(20, TimeUnit.SECONDS), "not asked");
+      Reply reply =
+          Objects.requireNonNull(source.pendingReplies.poll(20, TimeUnit.SECONDS), "not asked");
       assertThat(reply.isWanted()).isTrue();
       leaving.cut();
       await().until(() -> !reply.isWanted());
       reply.accept(Answer.LEFT);
 
       for (String wrong : List.of("one", "two", "one")) {
-        assertThat(answer(clients, MQTT_5, wrong)).isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
+        assertThat(connackReason(clients, MQTT_5, wrong))
+            .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
       }
-      assertThat(answer(clients, MQTT_5, "three")).isEqualTo(ReasonCode.CONNECTION_RATE_EXCEEDED);
-      assertThat(answer(clients, MQTT_3_1_1, "anns password"))
+      assertThat(connackReason(clients, MQTT_5, "three"))
+          .isEqualTo(ReasonCode.CONNECTION_RATE_EXCEEDED);
+      assertThat(connackReason(clients, MQTT_3_1_1, "anns password"))
           .isEqualTo(ReasonCode.SERVER_UNAVAILABLE);
 
       assertThat(relais.count(Counter.LOGINS_WRONG)).isEqualTo(3);
@@ -83,37 +87,38 @@ class LoginLimitsTest {
   @Test
   void a_login_for_which_there_is_no_room_waits_but_a_busy_source_refuses_at_once()
       throws Exception {
-    var source = new Thinking();
+    var source = new PendingSource();
     try (var relais = EmbeddedRelais.start(List.of(source), Policy.OPEN);
         var clients = new Clients(relais)) {
       MqttSocket client = connecting(clients, MQTT_5, "thought-about", "x");
 
       for (Answer answer : List.of(Answer.NO_ROOM, new Answer.Accept("ann"))) {
-        Objects.requireNonNull(source.asked.poll(20, TimeUnit.SECONDS), "not asked").accept(answer);
+        Objects.requireNonNull(source.pendingReplies.poll(20, TimeUnit.SECONDS), "not asked")
+            .accept(answer);
       }
 
       assertThat(client.expect(Packet.Connack.class).reason()).isEqualTo(ReasonCode.SUCCESS);
 
       MqttSocket refused = connecting(clients, MQTT_5, "thought-about", "x");
-      Objects.requireNonNull(source.asked.poll(20, TimeUnit.SECONDS), "not asked")
+      Objects.requireNonNull(source.pendingReplies.poll(20, TimeUnit.SECONDS), "not asked")
           .accept(new Answer.Refuse(ReasonCode.SERVER_BUSY, "not now"));
 
       assertThat(refused.expect(Packet.Connack.class).reason()).isEqualTo(ReasonCode.SERVER_BUSY);
-      assertThat(source.asked).isEmpty();
+      assertThat(source.pendingReplies).isEmpty();
     }
   }
 
   @Test
   void a_login_during_a_stop_or_while_its_listener_opens_is_closed_without_a_packet()
       throws Exception {
-    var source = new Thinking();
+    var source = new PendingSource();
     try (var relais = EmbeddedRelais.start(List.of(source), Policy.OPEN);
         var clients = new Clients(relais)) {
       var stopping = new Answer.Refuse(ReasonCode.SERVER_SHUTTING_DOWN, "the node is stopping");
       for (ProtocolVersion version : List.of(MQTT_5, MQTT_3_1_1)) {
         for (Answer answer : List.of(stopping, Answer.LISTENER_OPENING)) {
           MqttSocket client = connecting(clients, version, "thought-about", "x");
-          Objects.requireNonNull(source.asked.poll(20, TimeUnit.SECONDS), "not asked")
+          Objects.requireNonNull(source.pendingReplies.poll(20, TimeUnit.SECONDS), "not asked")
               .accept(answer);
 
           client.expectClosed();
@@ -122,7 +127,8 @@ class LoginLimitsTest {
     }
   }
 
-  private static ReasonCode answer(Clients clients, ProtocolVersion version, String password) {
+  private static ReasonCode connackReason(
+      Clients clients, ProtocolVersion version, String password) {
     return connecting(clients, version, "ann", password).expect(Packet.Connack.class).reason();
   }
 

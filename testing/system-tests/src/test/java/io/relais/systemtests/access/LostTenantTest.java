@@ -107,7 +107,7 @@ class LostTenantTest {
   }
 
   @Test
-  void a_variable_overrides_only_its_own_setting() throws IOException {
+  void an_environment_variable_overrides_only_its_own_setting() throws IOException {
     node.apply("", ANN, ACME).is(200);
     node.restart(Map.of("RELAIS_TENANTS_ACME_CONNECTIONS", "900"));
 
@@ -118,7 +118,8 @@ class LostTenantTest {
   }
 
   @Test
-  void a_listener_with_both_kinds_of_clients_needs_a_decision() throws IOException {
+  void mixing_tenant_and_non_tenant_clients_raises_an_alarm_until_tenants_only_is_set()
+      throws IOException {
     node.apply("", ANN + "," + user("bob", "Acme"), ACME).is(200);
     assertThat(node.readBy("ann")).containsExactly("acme");
     assertThat(node.readBy("bob")).containsExactly("acme", "globex");

@@ -20,17 +20,17 @@ final class PrefixPolicy implements Policy {
   static final String BOBS = "bobs";
 
   private final Map<String, CompletableFuture<Verdict>> verdicts = new ConcurrentHashMap<>();
-  private final Map<String, CompletableFuture<Boolean>> questions = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<Boolean>> requests = new ConcurrentHashMap<>();
 
   /// Sets the verdict for all past and future requests about this topic, filter or client ID.
-  void answer(String subject, Verdict verdict) {
+  void setVerdict(String subject, Verdict verdict) {
     verdict(subject).complete(verdict);
   }
 
   /// Returns a future that completes when the broker has requested a verdict on this topic, filter
   /// or client ID, which means that the broker is or was waiting for it.
-  CompletableFuture<Boolean> asked(String subject) {
-    return questions.computeIfAbsent(subject, _ -> new CompletableFuture<>());
+  CompletableFuture<Boolean> requested(String subject) {
+    return requests.computeIfAbsent(subject, _ -> new CompletableFuture<>());
   }
 
   private CompletableFuture<Verdict> verdict(String subject) {
@@ -46,7 +46,7 @@ final class PrefixPolicy implements Policy {
     }
     if (subject.startsWith(LATER)) {
       var _ = verdict(subject).thenAcceptAsync(later);
-      asked(subject).complete(true);
+      requested(subject).complete(true);
       return Verdict.LATER;
     }
     return Verdict.ALLOW;

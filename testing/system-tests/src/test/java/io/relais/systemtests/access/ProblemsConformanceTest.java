@@ -44,18 +44,18 @@ class ProblemsConformanceTest {
     return options.property(Property.MAXIMUM_PACKET_SIZE, (long) SMALL);
   }
 
-  private MqttSocket incurious() {
+  private MqttSocket withoutProblemInformation() {
     return clients.connected(
         MQTT_5, options -> options.property(Property.REQUEST_PROBLEM_INFORMATION, 0));
   }
 
-  private static void plain(Properties properties) {
+  private static void assertNoExplanation(Properties properties) {
     assertThat(properties.has(Property.REASON_STRING)).isFalse();
     assertThat(properties.userProperties()).isEmpty();
   }
 
   /// Returns a PUBLISH that requests the acknowledgement level as a user property in its response.
-  private static Packet.Publish asking(String topic, int qos, int packetId) {
+  private static Packet.Publish publishRequestingLevel(String topic, int qos, int packetId) {
     return new Packet.Publish(
         false,
         qos,
@@ -68,10 +68,12 @@ class ProblemsConformanceTest {
 
   private void publishes(MqttSocket socket) {
     String denied = DENIED + "/" + clients.topic();
-    socket.send(asking(denied, 1, 1)).send(asking(denied, 2, 2));
+    socket.send(publishRequestingLevel(denied, 1, 1)).send(publishRequestingLevel(denied, 2, 2));
     Packet.Puback puback = socket.expect(Packet.Puback.class);
     Packet.Pubrec pubrec = socket.expect(Packet.Pubrec.class);
-    socket.send(asking(clients.topic(), 1, 3)).send(asking(clients.topic(), 2, 4));
+    socket
+        .send(publishRequestingLevel(clients.topic(), 1, 3))
+        .send(publishRequestingLevel(clients.topic(), 2, 4));
     Packet.Puback taken = socket.expect(Packet.Puback.class);
     Packet.Pubrec received = socket.expect(Packet.Pubrec.class);
     socket.sendPubrel(4);
@@ -82,12 +84,12 @@ class ProblemsConformanceTest {
     assertThat(puback.reason()).isEqualTo(NOT_AUTHORIZED);
     assertThat(pubrec.reason()).isEqualTo(NOT_AUTHORIZED);
     assertThat(unknown.reason()).isEqualTo(ReasonCode.PACKET_IDENTIFIER_NOT_FOUND);
-    plain(puback.properties());
-    plain(pubrec.properties());
-    plain(taken.properties());
-    plain(received.properties());
-    plain(complete.properties());
-    plain(unknown.properties());
+    assertNoExplanation(puback.properties());
+    assertNoExplanation(pubrec.properties());
+    assertNoExplanation(taken.properties());
+    assertNoExplanation(received.properties());
+    assertNoExplanation(complete.properties());
+    assertNoExplanation(unknown.properties());
   }
 
   private void deliveries(MqttSocket socket) {
@@ -102,8 +104,8 @@ class ProblemsConformanceTest {
     Packet.Pubrel unknown = socket.expect(Packet.Pubrel.class);
 
     assertThat(unknown.reason()).isEqualTo(ReasonCode.PACKET_IDENTIFIER_NOT_FOUND);
-    plain(pubrel.properties());
-    plain(unknown.properties());
+    assertNoExplanation(pubrel.properties());
+    assertNoExplanation(unknown.properties());
   }
 
   private void subscriptions(MqttSocket socket) {
@@ -113,8 +115,8 @@ class ProblemsConformanceTest {
 
     assertThat(suback.reasons()).containsExactly(NOT_AUTHORIZED);
     assertThat(unsuback.reasons()).containsExactly(ReasonCode.NO_SUBSCRIPTION_EXISTED);
-    plain(suback.properties());
-    plain(unsuback.properties());
+    assertNoExplanation(suback.properties());
+    assertNoExplanation(unsuback.properties());
   }
 
   @Test
@@ -126,25 +128,25 @@ class ProblemsConformanceTest {
     "MQTT-3.7.2-2",
     "MQTT-3.7.2-3"
   })
-  void answers_to_publish_are_plain_for_a_client_that_takes_only_small_packets() {
+  void publish_acks_omit_explanations_for_a_client_that_accepts_only_small_packets() {
     publishes(small());
   }
 
   @Test
   @Conforms({"MQTT-3.6.2-2", "MQTT-3.6.2-3"})
-  void pubrel_is_plain_for_a_client_that_takes_only_small_packets() {
+  void pubrel_omits_explanations_for_a_client_that_accepts_only_small_packets() {
     deliveries(small());
   }
 
   @Test
   @Conforms({"MQTT-3.9.2-1", "MQTT-3.9.2-2", "MQTT-3.11.2-1", "MQTT-3.11.2-2"})
-  void suback_and_unsuback_are_plain_for_a_client_that_takes_only_small_packets() {
+  void suback_and_unsuback_omit_explanations_for_a_client_that_accepts_only_small_packets() {
     subscriptions(small());
   }
 
   @Test
   @Conforms({"MQTT-3.2.2-19", "MQTT-3.2.2-20"})
-  void connack_is_plain_for_a_client_that_takes_only_small_packets() {
+  void connack_omits_explanations_for_a_client_that_accepts_only_small_packets() {
     List<UnaryOperator<Connecting>> refused =
         List.of(
             options -> options.username("alice").password("wrong"),
@@ -159,14 +161,14 @@ class ProblemsConformanceTest {
 
       Packet.Connack connack = socket.expect(Packet.Connack.class);
       assertThat(connack.reason().isError()).isTrue();
-      plain(connack.properties());
+      assertNoExplanation(connack.properties());
       socket.expectClosed();
     }
   }
 
   @Test
   @Conforms({"MQTT-3.2.2-19", "MQTT-3.1.2-24", "MQTT-3.2.2-7"})
-  void a_refusal_that_does_not_even_fit_by_itself_is_left_out() {
+  void no_connack_is_sent_if_even_a_minimal_refusal_exceeds_the_maximum_packet_size() {
     MqttSocket socket = clients.open(MQTT_5);
 
     socket.sendConnect(
@@ -179,17 +181,17 @@ class ProblemsConformanceTest {
 
   @Test
   @Conforms("MQTT-3.1.2-29")
-  void answers_are_plain_for_a_client_that_does_not_want_to_know() {
-    publishes(incurious());
-    deliveries(incurious());
-    subscriptions(incurious());
+  void responses_omit_explanations_if_the_client_declines_problem_information() {
+    publishes(withoutProblemInformation());
+    deliveries(withoutProblemInformation());
+    subscriptions(withoutProblemInformation());
   }
 
   @Test
   @Conforms("MQTT-3.1.2-29")
-  void user_properties_of_messages_reach_also_a_client_that_does_not_want_to_know() {
+  void messages_keep_their_user_properties_if_the_client_declines_problem_information() {
     String topic = clients.topic();
-    MqttSocket socket = incurious().subscribe(topic, 1);
+    MqttSocket socket = withoutProblemInformation().subscribe(topic, 1);
     Properties properties = Properties.builder().addUser("a", "b").build();
 
     clients.connected(MQTT_5).publish(topic, "x", 1, false, properties);
@@ -198,10 +200,10 @@ class ProblemsConformanceTest {
   }
 
   @Test
-  void a_refusal_says_why_to_a_client_that_can_take_it() {
+  void a_refusal_includes_a_reason_string_by_default() {
     MqttSocket socket = clients.connected(MQTT_5);
 
-    socket.send(asking(DENIED + "/" + clients.topic(), 1, 1));
+    socket.send(publishRequestingLevel(DENIED + "/" + clients.topic(), 1, 1));
 
     Packet.Puback puback = socket.expect(Packet.Puback.class);
     assertThat(puback.properties().string(Property.REASON_STRING)).isNotBlank();

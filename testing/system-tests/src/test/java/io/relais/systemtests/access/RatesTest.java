@@ -72,7 +72,7 @@ class RatesTest {
   }
 
   @EachVersion
-  void who_publishes_too_fast_is_read_more_slowly_and_nothing_is_lost(ProtocolVersion version) {
+  void a_publisher_over_the_rate_is_throttled_and_nothing_is_lost(ProtocolVersion version) {
     relais.restart("limits.rates.client.messages=200");
     MqttSocket subscriber = clients.connected(MQTT_5).subscribe("a", 1);
     MqttSocket publisher = clients.connected(version);
@@ -91,7 +91,7 @@ class RatesTest {
   }
 
   @Test
-  void connections_of_a_listener_share_its_rate_of_bytes_whatever_loop_they_are_on() {
+  void connections_of_a_listener_share_its_byte_rate_across_loops() {
     relais.restart("limits.rates.listener.message-bytes=100KiB");
     MqttSocket subscriber = clients.connected(MQTT_5).subscribe("a", 0);
     String payload = "x".repeat(10_000);
@@ -113,7 +113,7 @@ class RatesTest {
   }
 
   @Test
-  void a_client_that_is_read_slowly_outlives_its_keep_alive_and_is_answered_in_the_end() {
+  void a_throttled_client_outlives_its_keep_alive_and_eventually_gets_its_responses() {
     relais.restart("limits.rates.client.messages=1");
     MqttSocket client = clients.open(MQTT_5);
     client.connect("slow", options -> options.keepAlive(1));
@@ -130,7 +130,7 @@ class RatesTest {
   }
 
   @EachVersion
-  void filters_beyond_the_rate_are_refused_each_by_itself(ProtocolVersion version) {
+  void filters_beyond_the_rate_are_refused_individually(ProtocolVersion version) {
     relais.restart("limits.rates.user.subscribes=2");
     MqttSocket client = clients.open(version);
     client.sendConnect("c", options -> options.username("ann").password("any"));

@@ -53,7 +53,7 @@ class ScramTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /// A verifier that PostgreSQL generated for the password `from postgres`.
-  private static final String OF_POSTGRES =
+  private static final String POSTGRES_VERIFIER =
       "SCRAM-SHA-256$4096:aCSu4p8ptCKPuFrEiX5DHw==$5Pckc16xGfD1Y988684iDYs5NfB7zqKqycjRp27SbI4=:EHYDpnwLUPFYPgqo4Imsw6xNWWdXsZ8gErMg8T7cF9A=";
 
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
@@ -183,11 +183,11 @@ class ScramTest {
   @Test
   void verifiers_come_from_imports_and_from_the_password_file() throws Exception {
     login(relais, "nobody", "yet").socket.expectRefused(BAD_AUTHENTICATION_METHOD);
-    Path file = Files.writeString(folder.resolve("users"), "filed:" + OF_POSTGRES + "\n");
+    Path file = Files.writeString(folder.resolve("users"), "filed:" + POSTGRES_VERIFIER + "\n");
     relais.restart("authentication.password-file=" + file);
     Api api = relais.closing(Api.ready(relais));
 
-    api.post(USERS + "/import?format=mosquitto", "pg:" + OF_POSTGRES).is(200);
+    api.post(USERS + "/import?format=mosquitto", "pg:" + POSTGRES_VERIFIER).is(200);
     api.post(USERS + "/import?format=csv&scram=true", "username,password\ncsv," + PASSWORD).is(200);
 
     assertThat(withPassword("pg", "from postgres")).isEqualTo(SUCCESS);
@@ -227,7 +227,7 @@ class ScramTest {
   }
 
   @Test
-  void guesses_rates_and_time_are_limited_as_for_passwords() throws Exception {
+  void wrong_password_limits_rate_limits_and_the_connect_timeout_apply_to_scram() throws Exception {
     relais.restart(
         "authentication.wrong-passwords=2",
         "limits.rates.user.connections=1",
@@ -269,7 +269,7 @@ class ScramTest {
   }
 
   @Test
-  void all_nodes_accept_the_user_and_make_up_the_same_salts() throws Exception {
+  void all_nodes_accept_the_user_and_return_the_same_fake_salts() throws Exception {
     try (var cluster = new MemoryCluster(1)) {
       add(cluster.node(0), "ann");
       List<String> salts = new ArrayList<>();
@@ -289,7 +289,7 @@ class ScramTest {
   }
 
   @Test
-  void verifiers_and_made_up_salts_survive_a_restart_and_an_export() throws Exception {
+  void verifiers_and_fake_salts_survive_a_restart_and_an_export() throws Exception {
     Path data = folder.resolve("data");
     String salt;
     try (var node = EmbeddedRelais.start("store=disk", "data=" + data)) {
@@ -315,7 +315,7 @@ class ScramTest {
 
   @Test
   @Tag("tools")
-  void the_commands_add_a_user_and_publish_as_it() throws Exception {
+  void the_cli_adds_a_user_and_publishes_as_that_user() throws Exception {
     Api.ready(relais).close();
     MqttSocket watcher = relais.clients().connected(MQTT_5).subscribe("t", 1);
 

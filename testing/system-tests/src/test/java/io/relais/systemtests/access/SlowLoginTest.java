@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class SlowLoginTest {
   @Test
-  void who_sent_its_connect_in_time_may_wait_longer_for_the_answer() throws Exception {
+  void the_connect_timeout_does_not_apply_while_a_login_is_pending() throws Exception {
     var loginRequested = new CountDownLatch(1);
     var mayRespond = new CountDownLatch(1);
     FakeHttpServer.Handler login =

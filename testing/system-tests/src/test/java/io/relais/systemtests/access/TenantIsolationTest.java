@@ -72,7 +72,7 @@ class TenantIsolationTest {
   }
 
   @Test
-  void nothing_crosses_on_one_node() throws Exception {
+  void nothing_leaks_between_tenants_on_one_node() throws Exception {
     try (var node = EmbeddedRelais.start(SETTINGS)) {
       run(_ -> node);
     }
@@ -80,7 +80,7 @@ class TenantIsolationTest {
 
   @Test
   @Tag("cluster")
-  void nothing_crosses_on_three_nodes() throws Exception {
+  void nothing_leaks_between_tenants_on_three_nodes() throws Exception {
     try (var cluster = new MemoryCluster(56, SETTINGS)) {
       run(cluster::node);
     }
@@ -122,7 +122,7 @@ class TenantIsolationTest {
                 random.nextBoolean(),
                 topic,
                 qos,
-                answerTo(DelayedTopic.inner(topic)),
+                responseTopicProperties(DelayedTopic.inner(topic)),
                 (tenant + " message").getBytes(UTF_8)));
         readUntil(
             qos == 0 ? Packet.Pingresp.class : Packet.Puback.class,
@@ -137,7 +137,7 @@ class TenantIsolationTest {
     }
   }
 
-  private static Properties answerTo(String topic) {
+  private static Properties responseTopicProperties(String topic) {
     return Properties.builder().add(Property.RESPONSE_TOPIC, topic).addUser("topic", topic).build();
   }
 
@@ -148,7 +148,7 @@ class TenantIsolationTest {
         id,
         options ->
             (random.nextBoolean() ? options.persistent() : options)
-                .will("t/will", tenant + " will", 1, true, answerTo("t/will")));
+                .will("t/will", tenant + " will", 1, true, responseTopicProperties("t/will")));
     Optional.ofNullable(connected.put(tenant + id, client)).ifPresent(MqttSocket::close);
   }
 

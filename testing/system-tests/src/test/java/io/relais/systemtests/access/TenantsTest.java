@@ -57,7 +57,7 @@ class TenantsTest {
   }
 
   @Test
-  void a_service_outside_sees_the_prefix_and_can_answer() {
+  void a_service_outside_the_tenant_sees_the_prefix_and_can_respond() {
     MqttSocket service = connected("bob", "x").subscribe("+/ask", 1);
     MqttSocket device = connected("alice", "x");
     device
@@ -87,7 +87,7 @@ class TenantsTest {
   }
 
   @Test
-  void its_limits_refuse_only_its_own_clients() {
+  void tenant_limits_apply_only_to_clients_of_that_tenant() {
     accepted(connect(MQTT_5, "alice", "kept", Connecting::persistent));
     connect(MQTT_5, "alice", "more", Connecting::persistent)
         .expectRefused(ReasonCode.QUOTA_EXCEEDED);
@@ -168,7 +168,7 @@ class TenantsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"'limits.queue-full': 'reject'", "'limits.tenant-eviction': false"})
-  void without_eviction_a_full_tenant_keeps_what_it_has(String change) {
+  void without_eviction_a_full_tenant_keeps_its_messages_and_refuses_new_ones(String change) {
     try (Api api = Api.ready(relais)) {
       api.send("PATCH", "/api/v1/configuration", Api.json("{'changes': {" + change + "}}")).is(200);
     }
@@ -210,7 +210,7 @@ class TenantsTest {
   }
 
   @Test
-  void rules_and_bans_that_miss_the_clients_of_tenants_are_named() {
+  void rules_and_bans_that_miss_tenant_clients_cause_warnings() {
     connected("alice", "pump-1");
     try (Api api = Api.ready(relais)) {
       api.put(
@@ -258,7 +258,7 @@ class TenantsTest {
   }
 
   @Test
-  void a_client_that_gets_a_tenant_must_connect_again() {
+  void a_client_that_is_assigned_to_a_tenant_must_reconnect() {
     MqttSocket staying = connected("alice", "x");
     MqttSocket moved = connected("bob", "x").publishRetained("globex/a", "b", 1);
     try (Api api = Api.ready(relais)) {

@@ -119,7 +119,8 @@ class TokensTest {
   }
 
   @EachVersion
-  void each_source_knows_its_own(ProtocolVersion version) throws Exception {
+  void each_authentication_source_accepts_only_its_own_credentials(ProtocolVersion version)
+      throws Exception {
     String token = token(Instant.now().plusSeconds(3600), "");
     String expired = token(Instant.now().minusSeconds(3600), "");
 
@@ -135,7 +136,7 @@ class TokensTest {
   }
 
   @EachVersion
-  void a_session_ends_when_its_token_does(ProtocolVersion version) throws Exception {
+  void a_client_is_disconnected_when_its_token_expires(ProtocolVersion version) throws Exception {
     Instant expires = Instant.now().plusSeconds(3);
     MqttSocket socket = connected(version, "thing", token(expires, ""));
     socket.subscribe(clients.topic(), 1);
@@ -150,7 +151,7 @@ class TokensTest {
   }
 
   @EachVersion
-  void a_token_says_what_its_client_may_do(ProtocolVersion version) throws Exception {
+  void the_acl_in_a_token_defines_what_its_client_may_do(ProtocolVersion version) throws Exception {
     String topic = clients.topic();
     String acl =
         ",\"acl\":{\"pub\":[\"%1$s/up\"],\"sub\":[\"%1$s/+\",\"of/%%c/x\"]}".formatted(topic);
@@ -180,7 +181,7 @@ class TokensTest {
   }
 
   @Test
-  void explain_goes_by_what_a_token_says() throws Exception {
+  void explain_uses_the_acl_in_a_token() throws Exception {
     String acl = ",\"acl\":{\"pub\":[\"up/+\"],\"sub\":[\"down\"]}";
     String token = token(Instant.now().plusSeconds(3600), acl);
     MqttSocket socket = clients.open(ProtocolVersion.MQTT_5);
@@ -226,7 +227,7 @@ class TokensTest {
   }
 
   @EachVersion
-  void what_the_service_allows_holds_for_its_client(ProtocolVersion version) {
+  void the_acl_from_the_http_service_applies_to_its_client(ProtocolVersion version) {
     MqttSocket bob = connected(version, "bob", "bobs");
 
     Packet.Suback suback =

@@ -55,9 +55,9 @@ class WaitingPublishTest {
 
   private void publishWhile(Runnable change) throws Exception {
     MqttSocket publisher = clients.connected(MQTT_5).sendPublish(TOPIC, "waited", 1, 7);
-    policy.asked(TOPIC).get(30, TimeUnit.SECONDS);
+    policy.requested(TOPIC).get(30, TimeUnit.SECONDS);
     change.run();
-    policy.answer(TOPIC, Policy.Verdict.ALLOW);
+    policy.setVerdict(TOPIC, Policy.Verdict.ALLOW);
     publisher.expectAck(PacketType.PUBACK, 7);
     publisher.publish(TOPIC, "next", 1);
   }

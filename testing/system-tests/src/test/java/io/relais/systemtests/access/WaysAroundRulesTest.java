@@ -88,7 +88,7 @@ class WaysAroundRulesTest {
           "secret//x",
           "own/../secret/x");
 
-  private static final List<String> FILTERS_OF_THE_BROKER =
+  private static final List<String> SYSTEM_FILTERS =
       List.of(
           "$SYS/#",
           "$SYS/broker/+",
@@ -139,7 +139,7 @@ class WaysAroundRulesTest {
       thieves.add(thief);
     }
     MqttSocket curious = clients.connected(MQTT_5);
-    for (String filter : FILTERS_OF_THE_BROKER) {
+    for (String filter : SYSTEM_FILTERS) {
       assertThat(curious.suback(Properties.NONE, subscription(filter, 1)).reasons())
           .as(filter)
           .containsExactly(ReasonCode.NOT_AUTHORIZED);

@@ -39,7 +39,7 @@ class AccessApiTest {
   }
 
   @Test
-  void a_user_logs_in_from_the_moment_it_is_made_until_it_is_removed() {
+  void a_user_can_log_in_from_its_creation_until_its_removal() {
     assertThat(connect("ann", "whatever")).isEqualTo(ReasonCode.SUCCESS); // there are no users yet
 
     Api.Answer created =
@@ -61,7 +61,7 @@ class AccessApiTest {
   }
 
   @Test
-  void a_node_starts_with_stored_rules_that_only_the_version_before_accepts(@TempDir Path data) {
+  void a_node_starts_with_stored_rules_that_only_the_previous_version_accepts(@TempDir Path data) {
     relais.restart("store=disk", "data=" + data);
     String rules = json("[{'effect': 'deny', 'filter': '$queue/#'}]");
     var put = new Command.PutDocument("settings", "authorization.rules", false, rules);
@@ -85,12 +85,12 @@ class AccessApiTest {
         "{'username': 'ann', 'password': 'short'}|password",
         "{'username': 'ann', 'password': 'long enough', 'admin': true}|admin",
       })
-  void what_is_wrong_with_a_user_is_said_at_its_field(String body, String field) {
+  void an_invalid_user_is_rejected_and_the_error_names_the_field(String body, String field) {
     api.post("/api/v1/users", json(body)).isWrongAt(field);
   }
 
   @Test
-  void each_role_may_do_what_it_is_for() {
+  void each_role_is_limited_to_its_permissions() {
     for (String role : List.of("viewer", "operator", "administrator")) {
       String body =
           json("{'username': '%s', 'role': '%s', 'password': 'a password'}".formatted(role, role));
@@ -115,7 +115,7 @@ class AccessApiTest {
   }
 
   @Test
-  void the_last_administrator_stays_and_a_changed_role_counts_at_once() {
+  void the_last_administrator_cannot_be_removed_and_role_changes_apply_at_once() {
     api.delete("/api/v1/accounts/admin").is(409);
     api.put("/api/v1/accounts/admin", json("{'role': 'viewer'}")).isWrongAt("role");
     assertThat(api.put("/api/v1/accounts/admin", json("{'role': 'king'}")).text("detail"))
@@ -152,7 +152,7 @@ class AccessApiTest {
   }
 
   @Test
-  void rules_hold_at_once_for_clients_that_are_connected() {
+  void rules_apply_at_once_to_connected_clients() {
     MqttSocket publisher = clients.connected(MQTT_5);
     MqttSocket subscriber = clients.connected(MQTT_5).subscribe("#", 1);
     publisher.publish("open/1", "before", 1);
@@ -196,8 +196,7 @@ class AccessApiTest {
         "[{'effect': 'allow', 'action': 'connect', 'retain': true}]|[0].retain",
         "[null]|[0]",
       })
-  void what_is_wrong_with_a_rule_is_said_at_its_place_and_nothing_is_changed(
-      String body, String field) {
+  void an_invalid_rule_changes_nothing_and_the_error_names_the_field(String body, String field) {
     api.put(RULES, json(body)).isWrongAt(field);
 
     assertThat(api.get(RULES).json()).isEmpty();
@@ -214,12 +213,12 @@ class AccessApiTest {
             + " number",
         "['allow']|[0]: must be an object with fields like \"effect\"",
       })
-  void a_body_of_another_shape_is_told_which_it_must_have(String body, String detail) {
+  void the_error_for_a_malformed_body_describes_the_expected_structure(String body, String detail) {
     assertThat(api.put(RULES, json(body)).is(400).text("detail")).startsWith(detail);
   }
 
   @Test
-  void rules_of_the_configuration_decide_and_say_where_they_are() {
+  void configured_rules_take_precedence_and_the_error_names_their_source() {
     relais.restart("authorization.rules.0.effect=allow", "authorization.rules.0.filter=mine/#");
     api = Api.ready(relais);
 
@@ -230,7 +229,7 @@ class AccessApiTest {
   }
 
   @Test
-  void rules_and_users_outlast_a_restart(@TempDir Path data) {
+  void rules_and_users_survive_a_restart(@TempDir Path data) {
     String[] onDisk = {"store=disk", "data=" + data};
     relais.restart(onDisk);
     api = Api.ready(relais);
@@ -255,7 +254,7 @@ class AccessApiTest {
   }
 
   @Test
-  void the_audit_log_has_only_the_size_of_what_is_large() {
+  void the_audit_log_records_only_the_size_of_large_values() {
     String rule = "{\"effect\": \"allow\", \"filter\": \"" + "x".repeat(1_000) + "\"}";
     api.put(RULES, "[" + String.join(",", Collections.nCopies(100, rule)) + "]").is(204);
 
@@ -267,7 +266,7 @@ class AccessApiTest {
   }
 
   @Test
-  void what_is_changed_is_in_the_audit_log_without_secrets() {
+  void the_audit_log_records_changes_without_secrets() {
     api.post("/api/v1/users", json("{'username': 'ann', 'password': 'anns password'}")).is(201);
     api.put(RULES, json("[{'effect': 'allow', 'filter': '#'}]")).is(204);
     api.delete("/api/v1/users/ann").is(204);

@@ -134,7 +134,7 @@ public final class Api implements AutoCloseable {
 
   /// Repeats a GET until no cluster node is missing from the response. On a busy machine, a node
   /// can respond late.
-  public Answer whole(String path) {
+  public Answer getFromAllNodes(String path) {
     return await()
         .atMost(Duration.ofSeconds(60))
         .until(() -> get(path).is(200), answer -> !answer.content().has("missing"));

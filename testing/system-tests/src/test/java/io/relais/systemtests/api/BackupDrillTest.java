@@ -32,7 +32,7 @@ class BackupDrillTest {
   }
 
   @Test
-  void a_backup_goes_through_pipes_and_one_that_is_cut_short_says_so() throws IOException {
+  void backups_work_through_pipes_and_truncation_is_reported() throws IOException {
     try (var node = start("real");
         Api api = Api.ready(node)) {
       String output =
@@ -69,7 +69,7 @@ class BackupDrillTest {
   }
 
   @Test
-  void the_drill_of_the_manual_takes_nothing_from_a_live_bridge() throws IOException {
+  void the_restore_drill_in_the_manual_takes_no_messages_from_a_live_bridge() throws IOException {
     var service = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     try (service;
         var other = EmbeddedRelais.start();
@@ -115,7 +115,7 @@ class BackupDrillTest {
   }
 
   @Test
-  void the_drill_starts_without_the_listeners_of_the_original_and_allows_no_more()
+  void the_drill_starts_without_the_original_listeners_and_grants_no_extra_access()
       throws IOException {
     try (var node = start("real", "listeners.0.name=devices", "listeners.1.name=backend");
         Api api = Api.ready(node)) {

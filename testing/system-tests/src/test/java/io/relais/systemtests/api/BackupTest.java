@@ -41,7 +41,7 @@ class BackupTest {
   }
 
   @Test
-  void what_was_acknowledged_before_a_backup_is_in_it_while_the_node_goes_on() throws Exception {
+  void a_backup_of_a_busy_node_contains_everything_acknowledged_before_it() throws Exception {
     Path file = folder.resolve("backup.zip");
     Path data = folder.resolve("data");
     Path restored = folder.resolve("restored");
@@ -97,7 +97,7 @@ class BackupTest {
   }
 
   @Test
-  void a_backup_goes_nowhere_where_something_is_and_a_damaged_one_leaves_nothing()
+  void restore_refuses_a_non_empty_directory_and_a_damaged_backup_leaves_no_state()
       throws Exception {
     Path file = folder.resolve("backup.zip");
     Path data = folder.resolve("data");
@@ -124,7 +124,7 @@ class BackupTest {
   }
 
   @Test
-  void a_node_that_keeps_nothing_has_no_backup() throws Exception {
+  void an_in_memory_node_cannot_be_backed_up() throws Exception {
     try (EmbeddedRelais relais = EmbeddedRelais.start("store=memory");
         Api api = Api.ready(relais);
         ApiClient client = client(relais, api)) {

@@ -44,7 +44,7 @@ class BansApiTest {
         .sendConnect(clientId, options -> options.username(username).password("a password"));
   }
 
-  private ReasonCode answer(ProtocolVersion version, String clientId, String username) {
+  private ReasonCode connackReason(ProtocolVersion version, String clientId, String username) {
     return connecting(version, clientId, username).expect(Packet.Connack.class).reason();
   }
 
@@ -58,7 +58,7 @@ class BansApiTest {
     "client-pattern, press-?",
     "user-pattern, a*",
   })
-  void who_is_banned_is_disconnected_and_refused_until_the_ban_is_removed(
+  void a_banned_client_is_disconnected_and_refused_until_the_ban_is_removed(
       String kind, String value) {
     api.post("/api/v1/users", json("{'username': 'ann', 'password': 'a password'}")).is(201);
     MqttSocket connected = connecting(MQTT_5, "press-7", "ann");
@@ -71,16 +71,16 @@ class BansApiTest {
     assertThat(connected.expect(Packet.Disconnect.class).reason())
         .isEqualTo(ReasonCode.ADMINISTRATIVE_ACTION);
     connected.expectClosed();
-    assertThat(answer(MQTT_5, "press-7", "ann")).isEqualTo(ReasonCode.BANNED);
-    assertThat(answer(MQTT_3_1_1, "press-7", "ann")).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+    assertThat(connackReason(MQTT_5, "press-7", "ann")).isEqualTo(ReasonCode.BANNED);
+    assertThat(connackReason(MQTT_3_1_1, "press-7", "ann")).isEqualTo(ReasonCode.NOT_AUTHORIZED);
     assertThat(relais.count(Counter.BANNED_CONNECTS)).isEqualTo(2);
     api.delete(BANS + "/" + created.text("id")).is(204);
-    assertThat(answer(MQTT_5, "press-7", "ann")).isEqualTo(ReasonCode.SUCCESS);
+    assertThat(connackReason(MQTT_5, "press-7", "ann")).isEqualTo(ReasonCode.SUCCESS);
     api.delete(BANS + "/" + created.text("id")).is(404);
   }
 
   @Test
-  void clients_that_a_ban_does_not_speak_of_stay_and_come_in() {
+  void clients_that_match_no_ban_stay_connected_and_can_connect() {
     api.post("/api/v1/users", json("{'username': 'bob', 'password': 'a password'}")).is(201);
     MqttSocket connected = connecting(MQTT_3_1_1, "drill-1", "bob");
     assertThat(connected.expect(Packet.Connack.class).reason()).isEqualTo(ReasonCode.SUCCESS);
@@ -93,7 +93,7 @@ class BansApiTest {
     ban("user-pattern", "a*").is(201);
 
     connected.expectSilence();
-    assertThat(answer(MQTT_5, "drill-2", "bob")).isEqualTo(ReasonCode.SUCCESS);
+    assertThat(connackReason(MQTT_5, "drill-2", "bob")).isEqualTo(ReasonCode.SUCCESS);
   }
 
   @Test
@@ -107,17 +107,17 @@ class BansApiTest {
   }
 
   @Test
-  void a_ban_that_is_over_lets_the_client_in_and_is_not_listed_any_more() {
+  void an_expired_ban_lets_the_client_in_and_is_no_longer_listed() {
     String until = Instant.now().plusMillis(1_500).toString();
     String body =
         json("{'kind': 'client', 'value': 'x', 'until': '%s', 'reason': 'loud'}".formatted(until));
     api.post(BANS, body).is(201);
-    assertThat(answer(MQTT_5, "x", "ann")).isEqualTo(ReasonCode.BANNED);
+    assertThat(connackReason(MQTT_5, "x", "ann")).isEqualTo(ReasonCode.BANNED);
     assertThat(listed()).hasSize(1);
 
     await()
         .atMost(Duration.ofSeconds(20))
-        .until(() -> answer(MQTT_5, "x", "ann") == ReasonCode.SUCCESS);
+        .until(() -> connackReason(MQTT_5, "x", "ann") == ReasonCode.SUCCESS);
 
     assertThat(listed()).isEmpty();
     ban("client", "x").is(201); // replaces the expired ban
@@ -138,7 +138,7 @@ class BansApiTest {
   }
 
   @Test
-  void bans_are_listed_page_by_page_in_their_order_and_each_is_there_once() {
+  void bans_are_paged_in_creation_order_and_duplicates_are_refused() {
     for (String value : List.of("e", "d", "c", "b", "a")) {
       ban("client", value).is(201);
     }
@@ -169,14 +169,14 @@ class BansApiTest {
         "{'kind': 'client', 'value': 'x', 'reason': 'a\\u0007b'}|reason",
         "{'kind': 'client', 'value': 'x', 'forever': true}|forever",
       })
-  void what_is_wrong_with_a_ban_is_said_at_its_field(String body, String field) {
+  void an_invalid_ban_is_rejected_and_the_error_names_the_field(String body, String field) {
     api.post(BANS, json(body)).isWrongAt(field);
 
     assertThat(listed()).isEmpty();
   }
 
   @Test
-  void operators_ban_viewers_do_not_and_the_audit_log_tells_of_it() {
+  void operators_can_ban_viewers_cannot_and_the_audit_log_records_bans() {
     for (String role : List.of("viewer", "operator")) {
       api.post(
               "/api/v1/accounts",
@@ -206,7 +206,7 @@ class BansApiTest {
   }
 
   @Test
-  void bans_outlast_a_restart(@TempDir Path data) {
+  void bans_survive_a_restart(@TempDir Path data) {
     String[] onDisk = {"store=disk", "data=" + data};
     relais.restart(onDisk);
     api = Api.ready(relais);
@@ -217,12 +217,12 @@ class BansApiTest {
     relais.restart(onDisk);
     api = new Api(relais.api()).as(token);
 
-    assertThat(answer(MQTT_5, "kept", "ann")).isEqualTo(ReasonCode.BANNED);
+    assertThat(connackReason(MQTT_5, "kept", "ann")).isEqualTo(ReasonCode.BANNED);
     assertThat(listed()).containsExactly("kept", "192.0.2.0/24");
     ban("client", "kept").is(409);
     ban("client", "another").is(201);
     api.delete(BANS + "/" + id).is(204);
-    assertThat(answer(MQTT_5, "kept", "ann")).isEqualTo(ReasonCode.SUCCESS);
+    assertThat(connackReason(MQTT_5, "kept", "ann")).isEqualTo(ReasonCode.SUCCESS);
   }
 
   @Test
@@ -230,15 +230,15 @@ class BansApiTest {
     relais.restart("limits.flapping.attempts=3", "limits.flapping.window=1h");
     api = Api.ready(relais);
     for (int i = 0; i < 3; i++) {
-      assertThat(answer(MQTT_5, "flaps", "ann")).isEqualTo(ReasonCode.SUCCESS);
+      assertThat(connackReason(MQTT_5, "flaps", "ann")).isEqualTo(ReasonCode.SUCCESS);
     }
     MqttSocket fourth = connecting(MQTT_5, "flaps", "ann");
 
     assertThat(fourth.expect(Packet.Connack.class).reason()).isEqualTo(ReasonCode.SUCCESS);
     assertThat(fourth.expect(Packet.Disconnect.class).reason())
         .isEqualTo(ReasonCode.ADMINISTRATIVE_ACTION);
-    assertThat(answer(MQTT_3_1_1, "flaps", "ann")).isEqualTo(ReasonCode.NOT_AUTHORIZED);
-    assertThat(answer(MQTT_5, "other", "ann")).isEqualTo(ReasonCode.SUCCESS);
+    assertThat(connackReason(MQTT_3_1_1, "flaps", "ann")).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+    assertThat(connackReason(MQTT_5, "other", "ann")).isEqualTo(ReasonCode.SUCCESS);
     await().atMost(Duration.ofSeconds(20)).until(() -> listed().contains("flaps"));
     JsonNode ban = api.get(BANS).get("items").get(0);
     assertThat(ban.get("kind").stringValue()).isEqualTo("client");
@@ -249,20 +249,20 @@ class BansApiTest {
             Instant.parse(ban.get("until").stringValue()));
     assertThat(time).isEqualTo(Duration.ofMinutes(5));
     api.delete(BANS + "/" + ban.get("id").stringValue()).is(204);
-    assertThat(answer(MQTT_5, "flaps", "ann")).isEqualTo(ReasonCode.SUCCESS);
+    assertThat(connackReason(MQTT_5, "flaps", "ann")).isEqualTo(ReasonCode.SUCCESS);
   }
 
   @Test
-  void as_it_comes_nobody_is_banned_for_connecting_often() {
+  void by_default_no_client_is_banned_for_connecting_often() {
     for (int i = 0; i < 40; i++) {
-      assertThat(answer(MQTT_5, "flaps", "ann")).isEqualTo(ReasonCode.SUCCESS);
+      assertThat(connackReason(MQTT_5, "flaps", "ann")).isEqualTo(ReasonCode.SUCCESS);
     }
 
     assertThat(listed()).isEmpty();
   }
 
   @Test
-  void explain_tells_of_a_ban() {
+  void explain_reports_a_ban() {
     ban("client-pattern", "press-*").is(201);
 
     Api.Answer explanation =

@@ -52,7 +52,7 @@ class ClientEventsTest {
   }
 
   @EachVersion
-  void a_client_is_told_of_from_its_coming_to_its_going(ProtocolVersion version) {
+  void events_cover_a_client_from_connect_to_disconnect(ProtocolVersion version) {
     MqttSocket watcher = clients.connected(version).subscribe(ALL, 1);
     Instant before = Instant.now().minusSeconds(5);
     MqttSocket client = clients.open(version);
@@ -81,7 +81,7 @@ class ClientEventsTest {
   }
 
   @EachVersion
-  void going_comes_before_coming_again_on_whatever_loop(ProtocolVersion version) {
+  void the_disconnect_event_precedes_the_reconnect_event_across_loops(ProtocolVersion version) {
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(ALL, 0);
 
     for (int i = 0; i < 12; i++) {
@@ -98,7 +98,7 @@ class ClientEventsTest {
   }
 
   @EachVersion
-  void it_is_said_why_a_client_goes(ProtocolVersion version) {
+  void the_disconnect_event_contains_the_reason(ProtocolVersion version) {
     MqttSocket watcher = clients.connected(MQTT_5).subscribe("$events/client/disconnected", 0);
     try (Api api = Api.ready(relais)) {
       connected(version, "cut").cut();
@@ -130,7 +130,7 @@ class ClientEventsTest {
   }
 
   @EachVersion
-  void names_are_whole_whatever_is_in_them(ProtocolVersion version) {
+  void client_ids_with_special_characters_arrive_intact(ProtocolVersion version) {
     String id = "\"\\}😀ü/+#";
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(ALL, 0);
 
@@ -140,7 +140,7 @@ class ClientEventsTest {
   }
 
   @EachVersion
-  void who_subscribed_to_everything_gets_no_events(ProtocolVersion version) {
+  void filters_that_start_with_a_wildcard_get_no_events(ProtocolVersion version) {
     MqttSocket watcher = clients.connected(version).subscribe("#", 1);
     watcher.subscribe("+/client/+", 1);
     MqttSocket client = connected(version, "unseen");
@@ -152,7 +152,7 @@ class ClientEventsTest {
   }
 
   @EachVersion
-  void what_is_not_subscribed_to_is_not_sent(ProtocolVersion version) {
+  void only_the_subscribed_event_types_are_sent(ProtocolVersion version) {
     MqttSocket watcher = clients.connected(version).subscribe("$events/client/disconnected", 0);
     MqttSocket client = connected(version, "half");
     client.subscribe("x", 0);
@@ -163,8 +163,7 @@ class ClientEventsTest {
   }
 
   @EachVersion
-  void a_persistent_session_gets_events_while_it_is_connected_and_none_for_later(
-      ProtocolVersion version) {
+  void events_are_not_queued_for_an_offline_persistent_session(ProtocolVersion version) {
     MqttSocket watcher = clients.open(version);
     watcher.connect("watcher", Connecting::persistent);
     watcher.subscribe("$events/client/connected", 1);
@@ -182,7 +181,7 @@ class ClientEventsTest {
   }
 
   @Test
-  void a_group_shares_events() {
+  void a_shared_subscription_receives_events() {
     MqttSocket member = clients.connected(MQTT_5).subscribe("$share/g/$events/client/connected", 1);
 
     connected(MQTT_5, "shared");
@@ -191,7 +190,7 @@ class ClientEventsTest {
   }
 
   @Test
-  void clients_cannot_make_events_up() {
+  void clients_cannot_forge_events() {
     MqttSocket watcher = clients.connected(MQTT_5).subscribe("$events/#", 0);
     MqttSocket client = connected(MQTT_5, "liar");
     client.sendPublish("$events/client/disconnected", "{\"clientId\":\"liar\"}", 1, 7);
@@ -203,7 +202,7 @@ class ClientEventsTest {
   }
 
   @Test
-  void with_events_false_there_are_none() {
+  void no_events_are_sent_if_events_are_disabled() {
     relais.restart("mqtt.events=false");
     MqttSocket watcher = clients.connected(MQTT_5).subscribe("$events/#", 0);
 

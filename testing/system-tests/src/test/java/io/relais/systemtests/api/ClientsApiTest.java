@@ -33,7 +33,7 @@ class ClientsApiTest {
   }
 
   @Test
-  void a_client_is_shown_connected_and_away() {
+  void a_client_is_shown_while_connected_and_while_offline() {
     MqttSocket client = persistent("meter-1");
     client.subscribe("a/#", 1);
 
@@ -104,7 +104,7 @@ class ClientsApiTest {
   }
 
   @Test
-  void clients_are_found_by_being_connected_by_user_and_by_address_on_full_pages() {
+  void filtering_clients_by_state_user_or_address_returns_full_pages() {
     for (String user : List.of("ann", "bob")) {
       api.post("/api/v1/users", Api.signIn(user, "a password")).is(201);
     }
@@ -136,7 +136,7 @@ class ClientsApiTest {
   }
 
   @Test
-  void a_listener_says_how_many_connections_it_has() {
+  void a_listener_reports_its_connection_count() {
     MqttSocket first = clients.open(MQTT_5);
     first.connect("one");
     clients.open(MQTT_5).connect("two");
@@ -158,7 +158,7 @@ class ClientsApiTest {
   }
 
   @Test
-  void a_client_is_disconnected_and_its_session_stays_unless_it_is_to_go() {
+  void disconnecting_a_client_keeps_its_session_unless_deletion_is_requested() {
     MqttSocket client = persistent("away with/it");
     String path = "/api/v1/clients/away%20with%2Fit";
 
@@ -174,7 +174,7 @@ class ClientsApiTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void an_operator_ends_a_subscription_of_a_connected_client(boolean persistent) {
+  void an_operator_removes_a_subscription_of_a_connected_client(boolean persistent) {
     MqttSocket client = clients.open(MQTT_5);
     client.connect("c", options -> persistent ? options.persistent() : options);
     client.subscribe("x/#", 1).subscribe("y", 1);
@@ -197,7 +197,7 @@ class ClientsApiTest {
   }
 
   @Test
-  void an_operator_ends_a_subscription_of_a_client_that_is_just_leaving() {
+  void an_operator_removes_a_subscription_of_a_client_that_is_disconnecting() {
     for (int i = 0; i < 50; i++) {
       persistent("leaving").subscribe("x", 1).close();
 
@@ -206,7 +206,7 @@ class ClientsApiTest {
   }
 
   @Test
-  void an_operator_ends_a_subscription_of_a_client_that_is_away() {
+  void an_operator_removes_a_subscription_of_an_offline_client() {
     persistent("away").subscribe("x", 1).subscribe("$share/g/y", 1).subscribe("z", 1).disconnect();
     MqttSocket publisher = clients.connected(MQTT_5);
     publisher.publish("x", "waits", 1);

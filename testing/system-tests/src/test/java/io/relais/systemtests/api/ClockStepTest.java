@@ -105,8 +105,7 @@ class ClockStepTest {
   }
 
   @Test
-  void a_wrong_step_suspends_an_entered_ban_and_leaves_a_ban_for_flapping_alone()
-      throws IOException {
+  void a_wrong_clock_step_suspends_a_manual_ban_but_not_a_flapping_ban() throws IOException {
     Instant banEnd = Instant.now().plus(Duration.ofHours(1)).truncatedTo(SECONDS);
     try (RelaisProcess relais = startWithClock("+0");
         Clients clients = new Clients(relais);

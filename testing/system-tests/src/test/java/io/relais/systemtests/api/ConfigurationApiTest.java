@@ -149,7 +149,7 @@ class ConfigurationApiTest {
   private static final String ONE_LISTENER = "listeners: [{bind: '127.0.0.1:0'}]\n";
 
   @Test
-  void each_key_says_what_it_is_and_where_that_comes_from() throws IOException {
+  void each_setting_reports_its_value_and_origin() throws IOException {
     Api api = api(start(ONE_LISTENER + "limits:\n  queue-messages: 5000\n"));
 
     JsonNode password = key(api, "admin.password");
@@ -172,7 +172,7 @@ class ConfigurationApiTest {
   }
 
   @Test
-  void a_change_is_judged_with_the_words_of_the_file_and_nothing_of_it_is_made()
+  void an_invalid_change_gets_the_same_errors_as_in_the_file_and_is_not_applied()
       throws IOException {
     Api api = api(start(ONE_LISTENER + "limits:\n  queue-messages: 5000\n"));
 
@@ -210,7 +210,7 @@ class ConfigurationApiTest {
   }
 
   @Test
-  void limits_change_while_the_node_runs_and_connected_clients_keep_theirs() throws IOException {
+  void limits_change_at_runtime_and_connected_clients_keep_their_old_limits() throws IOException {
     Relais relais = start(ONE_LISTENER);
     Api api = api(relais);
     Clients clients = clients(port(relais, 0));
@@ -239,7 +239,7 @@ class ConfigurationApiTest {
   }
 
   @Test
-  void what_needs_a_restart_is_kept_and_said_by_name() throws IOException {
+  void a_setting_that_needs_a_restart_is_stored_and_reported_as_pending() throws IOException {
     Api api = api(start(ONE_LISTENER));
 
     Api.Answer done = patch(api, "{'mqtt.shared-subscription-policy': 'random'}").is(200);
@@ -251,11 +251,11 @@ class ConfigurationApiTest {
   }
 
   @Test
-  void listeners_come_go_and_change_and_clients_of_others_notice_nothing() throws IOException {
+  void adding_changing_or_removing_a_listener_does_not_affect_other_listeners() throws IOException {
     Relais relais = startWithDefaultListeners();
     Api api = api(relais);
-    int stablePort = free();
-    int changes = free();
+    int stablePort = freePort();
+    int changes = freePort();
     String stableListener = "{'bind': '127.0.0.1:%d'}".formatted(stablePort);
     String other = "{'bind': '127.0.0.1:%d'%s}";
     patch(api, "{'listeners': [%s, %s]}".formatted(stableListener, other.formatted(changes, "")))
@@ -286,7 +286,7 @@ class ConfigurationApiTest {
   void a_listener_that_cannot_open_changes_nothing() throws IOException {
     Relais relais = startWithDefaultListeners();
     Api api = api(relais);
-    int port = free();
+    int port = freePort();
     patch(api, "{'listeners': [{'bind': '127.0.0.1:%d'}]}".formatted(port)).is(200);
     MqttSocket client = clients(port).open(MQTT_5);
     client.connect("client");
@@ -308,14 +308,15 @@ class ConfigurationApiTest {
     assertThat(api.get(PATH + "/revisions").get("items")).hasSize(1);
   }
 
-  private static int free() throws IOException {
+  private static int freePort() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, java.net.InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();
     }
   }
 
   @Test
-  void changes_outlast_a_restart_below_the_file_and_are_taken_back() throws IOException {
+  void changes_survive_a_restart_are_overridden_by_the_file_and_can_be_reverted()
+      throws IOException {
     Api api = api(start(ONE_LISTENER));
     patch(api, "{'limits.queue-messages': 7, 'threads.loops': 1}").is(409);
     patch(api, "{'limits.queue-messages': 7, 'mqtt.max-qos': 1}").is(200);
@@ -348,7 +349,7 @@ class ConfigurationApiTest {
   }
 
   @Test
-  void the_file_is_read_again_and_one_that_is_wrong_changes_nothing() throws IOException {
+  void a_reload_applies_the_file_and_an_invalid_file_changes_nothing() throws IOException {
     Api api = api(start(ONE_LISTENER));
     Files.writeString(file(), ONE_LISTENER + "limits:\n  topic-alias: 3\nlog: {level: nothing}\n");
     Api.Answer wrong = api.post(PATH + "/reload", "").is(400);
@@ -366,7 +367,7 @@ class ConfigurationApiTest {
   }
 
   @Test
-  void sources_and_rules_follow_the_file() throws IOException {
+  void a_reload_applies_authentication_sources_and_access_rules() throws IOException {
     Relais relais = start(ONE_LISTENER);
     Api api = api(relais);
     Clients clients = clients(port(relais, 0));
@@ -422,7 +423,8 @@ class ConfigurationApiTest {
   }
 
   @Test
-  void a_change_that_the_next_file_contradicts_stops_the_start_with_its_name() throws IOException {
+  void an_api_change_that_conflicts_with_a_new_file_fails_startup_and_is_named()
+      throws IOException {
     Api api = api(start(ONE_LISTENER));
     patch(api, "{'limits.queue-bytes': '2MiB'}").is(200);
     stop();
@@ -440,7 +442,7 @@ class ConfigurationApiTest {
   }
 
   @Test
-  void only_administrators_change_and_viewers_do_not_see() throws IOException {
+  void only_administrators_can_change_settings_and_viewers_cannot_read_them() throws IOException {
     Api api = api(start(ONE_LISTENER));
     Api viewer =
         api.as(api.post("/api/v1/keys", json("{'name': 'v', 'role': 'viewer'}")).text("key"));
@@ -457,7 +459,8 @@ class ConfigurationApiTest {
   }
 
   @Test
-  void rules_and_sinks_survive_a_restart_and_a_reload_cannot_prevent_it() throws IOException {
+  void rules_and_sinks_survive_a_restart_and_changes_that_would_break_startup_are_refused()
+      throws IOException {
     Api api = api(start(ONE_LISTENER));
     patch(api, "{'telemetry.sinks.db': {'type': 'http', 'url': 'http://127.0.0.1:1'}}").is(200);
     api.put("/api/v1/rules/a", json("{'filter': 'a', 'to': ['db']}")).is(204);

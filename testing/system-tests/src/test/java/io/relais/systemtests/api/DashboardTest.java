@@ -17,15 +17,15 @@ class DashboardTest {
   private static final String[] BROWSER = {"Accept", "text/html,*/*;q=0.8"};
 
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
-  private final Api nobody = new Api(relais.api());
+  private final Api anonymous = new Api(relais.api());
 
   private static String header(Api.Answer answer, String name) {
     return answer.headers().firstValue(name).orElse("");
   }
 
   @Test
-  void the_page_and_all_that_it_names_are_there_without_a_token() {
-    Api.Answer page = nobody.get("/").is(200);
+  void the_page_and_its_assets_are_served_without_a_token() {
+    Api.Answer page = anonymous.get("/").is(200);
 
     assertThat(header(page, "Content-Type")).isEqualTo("text/html; charset=utf-8");
     assertThat(page.body()).containsIgnoringCase("<!doctype html>");
@@ -33,15 +33,15 @@ class DashboardTest {
     Matcher assets = ASSET.matcher(page.body());
     while (assets.find()) {
       named.add(assets.group(1));
-      assertThat(header(nobody.get(assets.group(1)).is(200), "Cache-Control"))
+      assertThat(header(anonymous.get(assets.group(1)).is(200), "Cache-Control"))
           .contains("immutable");
     }
     assertThat(named).anyMatch(asset -> asset.endsWith(".js"));
   }
 
   @Test
-  void nothing_in_the_page_breaks_its_own_policy() {
-    Api.Answer page = nobody.get("/").is(200);
+  void the_page_complies_with_its_content_security_policy() {
+    Api.Answer page = anonymous.get("/").is(200);
 
     assertThat(header(page, "Content-Security-Policy"))
         .contains("script-src 'self';", "ws://127.0.0.1:*");
@@ -51,21 +51,21 @@ class DashboardTest {
   }
 
   @Test
-  void addresses_of_the_dashboard_are_the_page_and_those_of_the_api_are_not() {
-    String page = nobody.get("/").body();
+  void dashboard_paths_return_the_page_and_api_paths_do_not() {
+    String page = anonymous.get("/").body();
 
-    assertThat(nobody.send("GET", "/clients/a%2Fb", null, BROWSER).is(200).body())
+    assertThat(anonymous.send("GET", "/clients/a%2Fb", null, BROWSER).is(200).body())
         .isEqualTo(page.replace("\"./", "\"../"));
-    nobody.send("GET", "/api/v1/nothing", null, BROWSER).is(401);
-    nobody.send("GET", "/api/nothing", null, BROWSER).is(404);
-    nobody.send("GET", "/assets/nothing.js", null, BROWSER).is(404);
-    nobody.send("GET", "/health", null, BROWSER).is(404);
-    nobody.send("GET", "/metrics", null, BROWSER).is(200);
-    nobody.send("POST", "/clients", "{}", BROWSER).is(405);
+    anonymous.send("GET", "/api/v1/nothing", null, BROWSER).is(401);
+    anonymous.send("GET", "/api/nothing", null, BROWSER).is(404);
+    anonymous.send("GET", "/assets/nothing.js", null, BROWSER).is(404);
+    anonymous.send("GET", "/health", null, BROWSER).is(404);
+    anonymous.send("GET", "/metrics", null, BROWSER).is(200);
+    anonymous.send("POST", "/clients", "{}", BROWSER).is(405);
   }
 
   @Test
-  void answers_of_the_api_are_not_kept_nor_guessed_at() {
+  void api_responses_forbid_caching_and_content_sniffing() {
     Api api = Api.ready(relais);
 
     List<Api.Answer> answers =
@@ -74,9 +74,9 @@ class DashboardTest {
             api.get("/api/v1/openapi.json").is(200),
             api.get("/api/v1/nothing").is(404),
             api.delete("/api/v1/session").is(204),
-            nobody.get("/api/v1/nodes").is(401),
-            nobody.get("/metrics").is(200),
-            nobody.get("/health/ready").is(200));
+            anonymous.get("/api/v1/nodes").is(401),
+            anonymous.get("/metrics").is(200),
+            anonymous.get("/health/ready").is(200));
 
     assertThat(answers)
         .allSatisfy(

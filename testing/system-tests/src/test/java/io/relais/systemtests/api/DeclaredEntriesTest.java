@@ -88,7 +88,7 @@ class DeclaredEntriesTest {
   }
 
   @Test
-  void an_entry_that_leaves_the_files_is_no_longer_declared() {
+  void an_entry_removed_from_the_files_is_no_longer_declared() {
     api.put(PATH + "declaration", json("{'access-rules': []}")).is(200);
 
     assertThat(declaredAmong("users", "ann")).isEmpty();
@@ -118,7 +118,7 @@ class DeclaredEntriesTest {
         "{'kind': 'users'} | names",
         "{'kind': 'users', 'names': [null]} | names"
       })
-  void an_invalid_lookup_names_its_mistake(String body, String field) {
+  void the_error_for_an_invalid_lookup_names_the_field(String body, String field) {
     JsonNode errors = api.post(PATH + "declared/lookup", json(body)).is(400).get("errors");
 
     assertThat(errors.get(0).get("field").asString()).isEqualTo(field);

@@ -168,7 +168,7 @@ class DevicesApiTest {
   }
 
   @Test
-  void after_a_burst_the_last_value_says_that_it_may_be_outdated() {
+  void after_a_burst_the_last_value_is_marked_as_possibly_outdated() {
     MqttSocket lamp = connect("lamp").publish("state", "ON", 1);
     assertThat(get("devices/lamp").at("/values/0/mayBeOutdated").asBoolean()).isFalse();
 
@@ -202,7 +202,7 @@ class DevicesApiTest {
   }
 
   @Test
-  void payloads_and_rules_need_their_rights() {
+  void seeing_payloads_and_rules_requires_permission() {
     denySecrets();
     connect("spy").publish("secret/a", "x", 1).publish("open", "the payload", 1);
     Api viewer = withKey("'name': 'a', 'role': 'viewer'");
@@ -220,7 +220,7 @@ class DevicesApiTest {
   }
 
   @Test
-  void pages_have_each_device_once() {
+  void paging_returns_each_device_once() {
     connect("a");
     connect("b").disconnect();
     connect("c").publish("t", "x", 1);

@@ -29,7 +29,7 @@ class DropsApiTest {
   private final Api api = Api.ready(relais);
 
   /// Creates an offline persistent session, whose queue has room for two messages.
-  private void away(String clientId) {
+  private void createOfflineSession(String clientId) {
     MqttSocket client = clients.open(MQTT_5);
     client.connect(clientId, Connecting::persistent);
     client.subscribe("plant/#", 1).disconnect();
@@ -45,8 +45,8 @@ class DropsApiTest {
   }
 
   @Test
-  void what_a_full_queue_drops_is_recorded_counted_and_in_the_metrics() {
-    away("press-7");
+  void drops_from_a_full_queue_are_recorded_counted_and_shown_in_the_metrics() {
+    createOfflineSession("press-7");
     MqttSocket publisher = clients.open(MQTT_5);
     publisher.connect("sensor");
 
@@ -72,8 +72,8 @@ class DropsApiTest {
   }
 
   @Test
-  void records_are_chosen_by_client_and_topic_and_come_in_pages() {
-    away("press-7");
+  void drop_records_are_filtered_by_client_and_topic_and_paged() {
+    createOfflineSession("press-7");
     MqttSocket publisher = clients.open(MQTT_5);
     publisher.connect("sensor");
     for (int i = 0; i < 7; i++) {
@@ -96,7 +96,7 @@ class DropsApiTest {
   }
 
   @Test
-  void a_drop_on_a_loop_is_recorded_and_told_as_an_event() {
+  void a_drop_on_a_loop_is_recorded_and_published_as_an_event() {
     MqttSocket watcher = clients.connected(MQTT_5).subscribe("$events/message/dropped", 0);
     MqttSocket small = clients.open(MQTT_5);
     small.connect("small", options -> options.property(Property.MAXIMUM_PACKET_SIZE, 100L));
@@ -115,8 +115,8 @@ class DropsApiTest {
   }
 
   @Test
-  void messages_that_expire_while_a_session_is_away_are_in_the_metrics() {
-    away("late");
+  void messages_that_expire_while_a_session_is_offline_are_in_the_metrics() {
+    createOfflineSession("late");
     MqttSocket publisher = clients.connected(MQTT_5);
     Properties expiry = Properties.builder().add(Property.MESSAGE_EXPIRY_INTERVAL, 1L).build();
     publisher.send(new Packet.Publish(false, 1, false, "plant/x", 1, expiry, new byte[] {1, 2, 3}));

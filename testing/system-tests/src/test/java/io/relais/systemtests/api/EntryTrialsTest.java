@@ -19,7 +19,7 @@ class EntryTrialsTest {
   private static final String SECTIONS = "/api/v1/configuration/sections/";
 
   @Test
-  void a_running_bridge_keeps_its_connection_and_lends_no_password_to_a_draft() {
+  void testing_a_draft_neither_disconnects_the_running_bridge_nor_uses_its_password() {
     try (var remote = EmbeddedRelais.start();
         Api remoteApi = Api.ready(remote)) {
       remoteApi
@@ -66,7 +66,8 @@ class EntryTrialsTest {
   }
 
   @Test
-  void a_draft_is_refused_what_saving_is_refused(@TempDir Path folder) throws IOException {
+  void testing_a_draft_has_the_same_restrictions_as_saving_it(@TempDir Path folder)
+      throws IOException {
     Path secret = Files.writeString(folder.resolve("secret"), "hush");
     try (var service = new Service();
         var relais = EmbeddedRelais.start();

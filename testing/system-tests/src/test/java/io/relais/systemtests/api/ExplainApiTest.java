@@ -38,7 +38,7 @@ class ExplainApiTest {
   }
 
   @Test
-  void a_message_is_followed_to_each_subscriber() {
+  void a_publish_explanation_covers_each_subscriber() {
     MqttSocket here = clients.open(MQTT_5);
     here.connect("here");
     here.subscribe("a/+", 1);
@@ -62,7 +62,7 @@ class ExplainApiTest {
   }
 
   @Test
-  void who_is_subscribed_and_gets_nothing_is_told_with_the_reason() {
+  void a_subscriber_that_gets_nothing_is_listed_with_the_reason() {
     api.put(
             "/api/v1/authorization/rules",
             json(
@@ -161,7 +161,7 @@ class ExplainApiTest {
   }
 
   @Test
-  void what_the_broker_says_of_itself_is_explained_by_where_the_client_is() {
+  void access_to_sys_topics_is_explained_by_the_client_address() {
     api.put("/api/v1/authorization/rules", json("[{'effect': 'allow', 'filter': 'a'}]")).is(204);
 
     Api.Answer here = explain("subscribe", "{'filter': '$SYS/#'}");
@@ -177,7 +177,7 @@ class ExplainApiTest {
   }
 
   @Test
-  void who_may_use_a_client_id_is_explained_as_it_is_decided() {
+  void connect_rules_for_client_ids_decide_as_explained() {
     api.post("/api/v1/users", json("{'username': 'ann', 'password': 'anns password'}")).is(201);
     api.put(
             "/api/v1/authorization/rules",
@@ -204,7 +204,7 @@ class ExplainApiTest {
   }
 
   @Test
-  void a_log_in_is_explained_without_a_password() {
+  void a_login_is_explained_without_a_password() {
     assertThat(explain("connect", "{'username': 'ann'}").text("outcome")).isEqualTo("allowed");
     api.post("/api/v1/users", json("{'username': 'ann', 'password': 'anns password'}")).is(201);
 

@@ -123,7 +123,7 @@ class FromGitTest {
   }
 
   @Test
-  void secrets_are_kept_but_never_shown_and_each_kind_can_be_removed() {
+  void secrets_are_stored_but_never_shown_and_each_kind_of_entry_can_be_removed() {
     String all =
         """
         {'users': {'ann': {'password-hash': '%s'}}, 'access-rules': [{'effect': 'allow', 'filter': 'a'}],
@@ -153,7 +153,7 @@ class FromGitTest {
   }
 
   @Test
-  void a_changed_file_is_reloaded_and_a_wrong_one_raises_an_alarm() throws IOException {
+  void a_changed_file_is_reloaded_and_an_invalid_file_raises_an_alarm() throws IOException {
     Path file = Files.writeString(folder.resolve("relais.yaml"), "reload-on-change: true");
     var sources =
         new ConfigurationLoader.Sources(
@@ -181,7 +181,7 @@ class FromGitTest {
   }
 
   @Test
-  void webhooks_of_others_stay_and_an_alarm_keeps_its_channel() {
+  void undeclared_webhooks_stay_and_a_channel_used_by_an_alarm_cannot_be_removed() {
     String hook =
         "[{'name': '%s', 'url': 'http://127.0.0.1:"
             + ServerProcess.freePort()

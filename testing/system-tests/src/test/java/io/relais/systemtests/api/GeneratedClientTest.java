@@ -17,7 +17,7 @@ class GeneratedClientTest {
   @TempDir private Path folder;
 
   @Test
-  void a_client_of_openapi_generator_downloads_files_and_knows_what_is_required()
+  void a_generated_openapi_client_downloads_files_and_knows_the_required_fields()
       throws IOException {
     Path python = CondaTool.require("python-with-pydantic").toRealPath();
     try (var node =

@@ -52,7 +52,8 @@ class HostileApiTest {
   }
 
   @Test
-  void a_body_that_is_only_announced_costs_no_memory_and_ends() throws IOException {
+  void a_huge_content_length_without_a_body_uses_no_memory_and_ends_the_connection()
+      throws IOException {
     try (Socket socket = open()) {
       socket
           .getOutputStream()
@@ -88,7 +89,7 @@ class HostileApiTest {
         "{'topic': 'a'}",
         "\u0000",
       })
-  void what_is_no_json_object_is_a_bad_request(String body) {
+  void a_body_that_is_not_a_json_object_is_a_bad_request(String body) {
     Api.Answer answer = api.post("/api/v1/publish", body).is(400);
 
     assertThat(answer.headers().firstValue("Content-Type")).contains("application/problem+json");
@@ -114,7 +115,7 @@ class HostileApiTest {
         "/api/v1/clients?limit=1&limit=2",
         "/api/v1/clients?limit=x",
       })
-  void addresses_that_are_wrong_are_bad_requests(String path) throws IOException {
+  void invalid_urls_are_bad_requests(String path) throws IOException {
     try (Socket socket = open()) {
       socket.getOutputStream().write(head("GET", path, "Connection: close\r\n").getBytes(UTF_8));
 
@@ -123,7 +124,7 @@ class HostileApiTest {
   }
 
   @Test
-  void a_thousand_idle_connections_harm_nobody() throws IOException {
+  void a_thousand_idle_connections_do_not_block_other_requests() throws IOException {
     List<Socket> idle = new ArrayList<>();
     try {
       for (int i = 0; i < 1_000; i++) {
@@ -143,7 +144,7 @@ class HostileApiTest {
   }
 
   @Test
-  void metrics_and_health_need_no_token_here_and_metrics_do_behind_a_proxy() {
+  void local_metrics_and_health_need_no_token_but_proxied_metrics_do() {
     Api anonymous = api.as(null);
 
     assertThat(anonymous.get("/metrics").is(200).body()).contains("relais_publish_received_total");

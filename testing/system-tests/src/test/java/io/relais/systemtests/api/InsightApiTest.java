@@ -61,13 +61,13 @@ class InsightApiTest {
 
   // ---- slow subscribers
 
-  private static boolean isTold(List<JsonNode> items, String clientId) {
+  private static boolean isListed(List<JsonNode> items, String clientId) {
     return items.stream().anyMatch(item -> item.get("clientId").stringValue().equals(clientId));
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void who_takes_long_to_acknowledge_is_told_and_who_does_not_is_not(boolean persistent) {
+  void a_subscriber_that_is_slow_to_acknowledge_is_listed(boolean persistent) {
     MqttSocket slow = subscriber(MQTT_5, "slow", persistent);
     MqttSocket quick = subscriber(MQTT_3_1_1, "quick", persistent);
     MqttSocket publisher = clients.connected(MQTT_5);
@@ -82,7 +82,7 @@ class InsightApiTest {
             () -> {
               publisher.publish("plant/2", "y", 1);
               quick.receive();
-              return isTold(items(SLOW), "slow");
+              return isListed(items(SLOW), "slow");
             });
 
     JsonNode entry =
@@ -96,13 +96,13 @@ class InsightApiTest {
     api.delete(SLOW).is(204);
     assertThat(items(SLOW)).isEmpty();
     slow.sendPuback(first);
-    await().atMost(TIMEOUT).until(() -> isTold(items(SLOW), "slow"));
+    await().atMost(TIMEOUT).until(() -> isListed(items(SLOW), "slow"));
     assertThat(items(SLOW).getFirst().get("times").longValue()).isEqualTo(1);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void those_for_whom_most_comes_to_wait_are_told_by_growth(boolean persistent) {
+  void subscribers_are_ranked_by_queue_growth(boolean persistent) {
     List<String> ids = List.of("a", "b", "c", "d");
     for (String id : ids) {
       MqttSocket client = clients.open(MQTT_5);
@@ -137,7 +137,7 @@ class InsightApiTest {
   }
 
   @Test
-  void what_a_full_queue_dropped_is_not_told_as_waiting() {
+  void messages_dropped_from_a_full_queue_do_not_count_as_queued() {
     restart("metrics.slow-subscribers.threshold=30ms", "limits.queue-messages=20");
     MqttSocket slow = clients.open(MQTT_5);
     slow.connect("slow", options -> options.persistent().property(Property.RECEIVE_MAXIMUM, 5));
@@ -147,7 +147,7 @@ class InsightApiTest {
       publisher.publish("plant/1", "x", 1);
     }
 
-    await().atMost(TIMEOUT).until(() -> isTold(items(SLOW + "?by=growth"), "slow"));
+    await().atMost(TIMEOUT).until(() -> isListed(items(SLOW + "?by=growth"), "slow"));
 
     JsonNode entry = items(SLOW + "?by=growth").getFirst();
     assertThat(entry.get("queuedMessages").longValue()).isEqualTo(15);
@@ -158,7 +158,7 @@ class InsightApiTest {
   }
 
   @Test
-  void nobody_is_told_where_nobody_is_watched() {
+  void no_slow_subscribers_are_listed_if_the_threshold_is_zero() {
     restart("metrics.slow-subscribers.threshold=0s");
     MqttSocket slow = subscriber(MQTT_5, "slow", false);
     MqttSocket publisher = clients.connected(MQTT_5);
@@ -227,7 +227,7 @@ class InsightApiTest {
   }
 
   @Test
-  void what_queues_hold_counts_when_it_is_sent_and_what_is_dropped_counts_too() {
+  void queued_messages_are_counted_when_sent_and_drops_are_counted_too() {
     api.post(COUNTS, json("{'filter': 'plant/1'}")).is(201);
     MqttSocket offline = subscriber(MQTT_5, "away", true);
     offline.disconnect();
@@ -250,7 +250,7 @@ class InsightApiTest {
   }
 
   @Test
-  void filters_that_are_counted_are_kept_and_what_is_wrong_is_said(@TempDir Path data) {
+  void topic_metric_filters_are_validated_and_survive_a_restart(@TempDir Path data) {
     String[] onDisk = {"store=disk", "data=" + data};
     restart(onDisk);
     api.post(COUNTS, json("{'filter': 'b/#'}")).is(201);
@@ -275,7 +275,7 @@ class InsightApiTest {
 
   // ---- filters, sessions, pending messages
 
-  private static String told(JsonNode topic) {
+  private static String describe(JsonNode topic) {
     return topic.get("filter").stringValue()
         + " "
         + topic.get("subscribers").intValue()
@@ -284,7 +284,7 @@ class InsightApiTest {
   }
 
   @Test
-  void filters_are_listed_with_their_subscribers_here_and_away() {
+  void filters_are_listed_with_their_online_and_offline_subscribers() {
     subscriber(MQTT_5, "away", true).disconnect();
     subscriber(MQTT_5, "kept", true);
     for (int i = 0; i < 3; i++) {
@@ -296,7 +296,7 @@ class InsightApiTest {
     String cursor = "";
     for (int pages = 0; pages < 10; pages++) {
       Api.Answer page = api.get("/api/v1/topics?limit=2" + cursor).is(200);
-      page.get("items").forEach(item -> seen.add(told(item)));
+      page.get("items").forEach(item -> seen.add(describe(item)));
       if (page.get("next").isNull()) {
         break;
       }
@@ -306,14 +306,14 @@ class InsightApiTest {
     assertThat(seen)
         .containsExactly("$share/g/plant/+ 3 0", "mine 1 0", "other 1 0", "plant/# 5 2");
     assertThat(items("/api/v1/topics?topic=plant/x"))
-        .extracting(InsightApiTest::told)
+        .extracting(InsightApiTest::describe)
         .containsExactly("$share/g/plant/+ 3 0", "plant/# 5 2");
     assertThat(items("/api/v1/topics?filter=the")).hasSize(1);
     api.get("/api/v1/topics?topic=a/%2B").isWrongAt("topic");
   }
 
   @Test
-  void kept_sessions_are_listed_by_whether_their_clients_are_there() {
+  void persistent_sessions_can_be_filtered_by_connection_state() {
     subscriber(MQTT_5, "away-1", true).disconnect();
     subscriber(MQTT_5, "away-2", true).disconnect();
     subscriber(MQTT_5, "here", true);
@@ -337,7 +337,7 @@ class InsightApiTest {
   }
 
   @Test
-  void delayed_messages_are_listed_and_taken_back() {
+  void delayed_messages_can_be_listed_and_cancelled() {
     MqttSocket publisher = clients.connected(MQTT_5);
     for (int i = 0; i < 3; i++) {
       publisher.publish("$delayed/600/plant/" + i, "later " + i, 1);
@@ -362,7 +362,7 @@ class InsightApiTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void what_is_in_flight_is_listed_with_what_it_waits_for(boolean persistent) {
+  void in_flight_messages_are_listed_with_their_state(boolean persistent) {
     MqttSocket client = clients.open(MQTT_5);
     client.connect("c/1", options -> persistent ? options.persistent() : options);
     client.subscribe("plant/#", 2);

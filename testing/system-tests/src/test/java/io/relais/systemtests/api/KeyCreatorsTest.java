@@ -29,7 +29,7 @@ class KeyCreatorsTest {
   }
 
   @Test
-  void a_rotated_key_works_on_and_still_names_its_creator() {
+  void a_rotated_key_keeps_working_and_still_names_its_creator() {
     as(second).delete("/api/v1/keys/" + first.text("id")).is(204);
 
     as(second).get("/api/v1/session").is(200);
@@ -52,7 +52,7 @@ class KeyCreatorsTest {
   }
 
   @Test
-  void an_account_can_take_its_keys_with_it() {
+  void deleting_an_account_can_revoke_its_keys() {
     api.post(
             "/api/v1/accounts",
             Api.json(

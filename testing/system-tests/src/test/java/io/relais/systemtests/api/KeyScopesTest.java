@@ -42,7 +42,7 @@ class KeyScopesTest {
   }
 
   @Test
-  void a_bounded_key_may_do_what_its_scopes_and_its_role_name() {
+  void a_scoped_key_may_do_only_what_its_scopes_and_its_role_allow() {
     Api.Answer created = key("operator", "['publish:write', 'clients:read']").is(201);
     Api keyClient = api.as(created.text("key"));
 
@@ -63,7 +63,7 @@ class KeyScopesTest {
   }
 
   @Test
-  void a_key_without_scopes_goes_by_its_role_alone() {
+  void a_key_without_scopes_is_limited_only_by_its_role() {
     Api.Answer created = api.post(KEYS, json("{'name': 'k', 'role': 'viewer'}")).is(201);
 
     assertThat(created.get("scopes").isNull()).isTrue();
@@ -71,7 +71,7 @@ class KeyScopesTest {
   }
 
   @Test
-  void a_bounded_key_makes_no_key_that_may_more() {
+  void a_scoped_key_cannot_create_a_key_with_more_permissions() {
     Api keyClient =
         api.as(key("administrator", "['keys:write', 'users:read']").is(201).text("key"));
 
@@ -94,12 +94,13 @@ class KeyScopesTest {
         "viewer|['publish:write']|scopes[0]",
         "operator|['keys:read']|scopes[0]",
       })
-  void what_is_wrong_with_scopes_is_said_at_its_place(String role, String scopes, String field) {
+  void invalid_scopes_are_rejected_and_the_error_names_the_field(
+      String role, String scopes, String field) {
     key(role, scopes).isWrongAt(field);
   }
 
   @Test
-  void the_document_has_the_scope_of_each_call() {
+  void the_openapi_document_has_the_scope_of_each_endpoint() {
     Api.Answer document = api.get("/api/v1/openapi.json");
 
     assertThat(
@@ -196,7 +197,7 @@ class KeyScopesTest {
   }
 
   @Test
-  void a_stream_ends_when_its_session_does_or_its_account_may_not_listen_any_more()
+  void a_stream_ends_when_its_session_ends_or_its_account_loses_permission()
       throws InterruptedException {
     api.post(
             "/api/v1/accounts",

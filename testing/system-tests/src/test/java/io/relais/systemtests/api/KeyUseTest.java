@@ -17,7 +17,7 @@ class KeyUseTest {
   }
 
   @Test
-  void only_the_right_key_counts_and_its_use_survives_a_restart(@TempDir Path data) {
+  void only_a_valid_key_updates_the_last_use_and_the_time_survives_a_restart(@TempDir Path data) {
     try (var relais = EmbeddedRelais.start("store=disk", "data=" + data)) {
       Api api = Api.ready(relais);
       String key =

@@ -63,7 +63,7 @@ class MessagesApiTest {
   }
 
   @Test
-  void what_has_no_subscriber_is_said_so() {
+  void a_publish_without_subscribers_reports_zero_matches() {
     Api.Answer response = api.post(PUBLISH, json("{'topic': 'nobody', 'payload': 'x'}")).is(200);
 
     assertThat(response.get("matched").intValue()).isZero();
@@ -111,7 +111,7 @@ class MessagesApiTest {
         "{'topic': 'a', 'properties': {'messageExpirySeconds': 0}}|properties.messageExpirySeconds",
         "{'topic': '$delayed/x/a'}|topic",
       })
-  void what_is_wrong_is_said_at_its_field(String body, String field) {
+  void an_invalid_publish_is_rejected_and_the_error_names_the_field(String body, String field) {
     api.post(PUBLISH, json(body)).isWrongAt(field);
   }
 
@@ -163,7 +163,7 @@ class MessagesApiTest {
   }
 
   @Test
-  void a_stream_gives_what_is_retained_and_then_what_comes() throws Exception {
+  void a_stream_sends_retained_messages_and_then_live_messages() throws Exception {
     api.post(PUBLISH, json("{'topic': 's/old', 'payload': 'kept', 'retain': true}")).is(200);
     BlockingQueue<JsonNode> events = new LinkedBlockingQueue<>();
     var client =

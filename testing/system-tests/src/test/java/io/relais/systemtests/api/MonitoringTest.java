@@ -67,13 +67,17 @@ class MonitoringTest {
   }
 
   @Test
-  void each_metric_that_rules_and_dashboard_ask_for_is_there() throws IOException {
+  void every_metric_used_by_the_alert_rules_and_the_dashboard_exists() throws IOException {
     Set<String> exported = new HashSet<>();
-    metrics().lines().filter(line -> !line.startsWith("#")).forEach(line -> names(line, exported));
+    metrics()
+        .lines()
+        .filter(line -> !line.startsWith("#"))
+        .forEach(line -> collectMetricNames(line, exported));
     Set<String> referenced = new HashSet<>();
-    names(Files.readString(MONITORING.resolve("prometheus-alerts.yml"), UTF_8), referenced);
+    collectMetricNames(
+        Files.readString(MONITORING.resolve("prometheus-alerts.yml"), UTF_8), referenced);
     String dashboard = Files.readString(MONITORING.resolve("grafana-dashboard.json"), UTF_8);
-    names(dashboard, referenced);
+    collectMetricNames(dashboard, referenced);
     JsonNode panels = Json.MAPPER.readTree(dashboard).get("panels");
 
     assertThat(referenced).hasSizeGreaterThan(15);
@@ -87,7 +91,7 @@ class MonitoringTest {
   }
 
   @Test
-  void the_history_dashboard_gets_what_it_reads_with_the_key_of_a_viewer() throws IOException {
+  void the_queries_of_the_history_dashboard_work_with_a_viewer_key() throws IOException {
     List<JsonNode> queries =
         Json.MAPPER
             .readTree(Files.readString(MONITORING.resolve("grafana-history.json")))
@@ -145,7 +149,7 @@ class MonitoringTest {
     assertThat(source.at("/secureJsonData/basicAuthPassword").asString()).isEqualTo("$RELAIS_KEY");
   }
 
-  private static void names(String text, Set<String> to) {
+  private static void collectMetricNames(String text, Set<String> to) {
     Matcher found = METRIC.matcher(text);
     while (found.find()) {
       to.add(found.group());
@@ -153,7 +157,7 @@ class MonitoringTest {
   }
 
   @Test
-  void queues_watched_topics_and_acknowledgements_have_their_values() {
+  void queue_topic_and_acknowledgement_metrics_have_the_expected_values() {
     try (EmbeddedRelais relais = EmbeddedRelais.start("queues.jobs.filter=a/#");
         Api api = Api.ready(relais)) {
       api.post("/api/v1/topic-metrics", Api.json("{'filter': 'a/+'}")).is(201);

@@ -24,7 +24,7 @@ class MqttRelayTest {
   private static MqttSocket open(EmbeddedRelais relais, Api api, String... headers)
       throws IOException {
     WebSocketClient socket =
-        WebSocketClient.shake(
+        WebSocketClient.handshake(
             Link.tcp(relais.api()),
             HOST,
             "/api/v1/mqtt",
@@ -45,7 +45,8 @@ class MqttRelayTest {
   private static void assertRefused(int status, EmbeddedRelais relais, Api api, String... headers) {
     assertThatThrownBy(() -> open(relais, api, headers))
         .isInstanceOfSatisfying(
-            WebSocketClient.Refused.class, e -> assertThat(e.status()).isEqualTo(status));
+            WebSocketClient.HandshakeRefusedException.class,
+            e -> assertThat(e.status()).isEqualTo(status));
   }
 
   private static Api withKey(Api api, String fields) {
@@ -73,7 +74,7 @@ class MqttRelayTest {
   }
 
   @Test
-  void it_needs_an_operator_and_the_origin_of_the_dashboard() {
+  void the_relay_requires_the_operator_role_and_the_dashboard_origin() {
     try (var relais = EmbeddedRelais.start();
         Api api = Api.ready(relais);
         Api stranger = api.as("guess");
@@ -101,7 +102,7 @@ class MqttRelayTest {
   }
 
   @Test
-  void a_client_never_has_a_loopback_address_and_cannot_name_another() throws IOException {
+  void a_relayed_client_never_has_a_loopback_address_and_cannot_spoof_one() throws IOException {
     try (var relais = EmbeddedRelais.start("listeners.1.trusted-proxies=0.0.0.0/0");
         Api api = Api.ready(relais)) {
       connect(relais, api, ORIGIN, "X-Forwarded-For: 127.0.0.1");
@@ -159,11 +160,12 @@ class MqttRelayTest {
       relais.closing(wrong.close());
       List<String> offered = List.of("relais-node.n0", "relais-node.n1");
 
-      assertThat(WebSocketClient.shake(right, HOST, "/mqtt", offered, List.of()).subprotocol())
+      assertThat(WebSocketClient.handshake(right, HOST, "/mqtt", offered, List.of()).subprotocol())
           .isEqualTo("relais-node.n1");
       assertThatThrownBy(
-              () -> WebSocketClient.shake(wrong, HOST, "/mqtt", offered.subList(0, 1), List.of()))
-          .isInstanceOf(WebSocketClient.Refused.class);
+              () ->
+                  WebSocketClient.handshake(wrong, HOST, "/mqtt", offered.subList(0, 1), List.of()))
+          .isInstanceOf(WebSocketClient.HandshakeRefusedException.class);
     }
   }
 }

@@ -82,7 +82,7 @@ class OpenApiTest {
           "get /api/v1/openapi.json");
 
   @Test
-  void what_is_promised_is_there_and_answers_have_the_shape_that_is_told() {
+  void promised_endpoints_exist_and_responses_match_their_schemas() {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Clients clients = new Clients(relais);
         Api api = Api.ready(relais)) {
@@ -181,7 +181,7 @@ class OpenApiTest {
   /// The dashboard's types are generated from a copy of the OpenAPI document, so that the dashboard
   /// cannot use anything that the API lacks.
   @Test
-  void the_dashboard_is_typed_by_this_document() throws IOException {
+  void the_dashboard_copy_of_the_openapi_document_is_up_to_date() throws IOException {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = new Api(relais.api())) {
       JsonNode document = api.get("/api/v1/openapi.json").is(200).content();

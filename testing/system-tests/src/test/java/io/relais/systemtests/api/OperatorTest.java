@@ -33,7 +33,7 @@ class OperatorTest {
 
   @Test
   @Tag("tools")
-  void users_and_rules_move_to_the_store_and_the_log_changes_while_it_runs() throws IOException {
+  void users_and_rules_move_to_the_store_and_log_settings_change_at_runtime() throws IOException {
     Path users =
         Files.writeString(folder.resolve("users"), "ann:" + Passwords.hash("her password"));
     Path file =

@@ -44,7 +44,7 @@ class PulseApiTest {
   }
 
   @Test
-  void the_snapshot_counts_what_passes_and_has_its_rates_and_history() {
+  void the_snapshot_counts_messages_and_has_rates_and_history() {
     MqttSocket subscriber = clients.connected(MQTT_5).subscribe("a", 0);
     MqttSocket publisher = clients.connected(MQTT_5);
 
@@ -74,7 +74,7 @@ class PulseApiTest {
   }
 
   @Test
-  void the_snapshot_has_how_long_syncs_and_acks_took_of_late(@TempDir Path data) {
+  void the_snapshot_has_recent_sync_and_ack_latencies(@TempDir Path data) {
     relais.restart("store=disk", "data=" + data);
     api = Api.ready(relais);
     MqttSocket offline = clients.open(MQTT_5);
@@ -95,7 +95,7 @@ class PulseApiTest {
   }
 
   @Test
-  void what_is_wrong_with_a_question_of_history_is_said_at_its_field() {
+  void an_invalid_history_query_is_rejected_and_the_error_names_the_field() {
     api.get("/api/v1/metrics/history?name=nothing").isWrongAt("name");
     api.get("/api/v1/metrics/history?name=").isWrongAt("name");
     api.get("/api/v1/metrics/history?from=yesterday").isWrongAt("from");
@@ -105,7 +105,7 @@ class PulseApiTest {
   }
 
   @Test
-  void the_stream_tells_each_second() throws Exception {
+  void the_live_stream_sends_a_snapshot_every_second() throws Exception {
     HttpRequest request =
         HttpRequest.newBuilder(
                 URI.create("http://127.0.0.1:" + relais.api().getPort() + "/api/v1/metrics/live"))
@@ -138,7 +138,7 @@ class PulseApiTest {
   }
 
   @Test
-  void an_alarm_is_told_by_the_api_an_event_and_a_metric_and_kept_when_it_is_over(
+  void an_alarm_appears_in_the_api_an_event_and_a_metric_and_stays_in_the_history(
       @TempDir Path data) {
     String[] full = {
       "store=disk", "data=" + data, "limits.connections=4", "alarms.connections-percent=50"
@@ -186,7 +186,7 @@ class PulseApiTest {
   }
 
   @Test
-  void a_disk_with_less_free_than_it_should_have_raises_an_alarm(@TempDir Path data) {
+  void low_free_disk_space_raises_an_alarm(@TempDir Path data) {
     relais.restart("store=disk", "data=" + data, "alarms.disk-free-bytes=1023TiB");
     api = Api.ready(relais);
 

@@ -46,18 +46,19 @@ class RelaisCtlTest {
 
   @TempDir private Path folder;
 
-  private record Ran(int code, String out, String err) {
-    Ran done() {
+  private record CommandResult(int code, String out, String err) {
+    CommandResult assertSuccess() {
       assertThat(code).as(out + err).isZero();
       return this;
     }
   }
 
-  private Ran ctl(Map<String, String> environment, String... arguments) throws IOException {
+  private CommandResult ctl(Map<String, String> environment, String... arguments)
+      throws IOException {
     return run(environment, "ctl", arguments);
   }
 
-  private Ran run(Map<String, String> environment, String command, String... arguments)
+  private CommandResult run(Map<String, String> environment, String command, String... arguments)
       throws IOException {
     Path err = Files.writeString(folder.resolve("err"), "");
     WarmProgram program = programs.get(environment);
@@ -69,14 +70,15 @@ class RelaisCtlTest {
     }
     List<String> words = Stream.concat(Stream.of(command), Stream.of(arguments)).toList();
     WarmProgram.Ended ended = program.run(words, Duration.ofMinutes(1));
-    return new Ran(ended.code(), ended.output(), Files.readString(err));
+    return new CommandResult(ended.code(), ended.output(), Files.readString(err));
   }
 
   /// Runs `relais ctl` in a new process.
   ///
   /// @param whileItRuns called with the file that receives the standard output, while the process
   ///   is running
-  private Ran ctl(Map<String, String> environment, Consumer<Path> whileItRuns, String... arguments)
+  private CommandResult ctl(
+      Map<String, String> environment, Consumer<Path> whileItRuns, String... arguments)
       throws IOException, InterruptedException {
     List<String> all = new ArrayList<>(List.of("ctl"));
     all.addAll(List.of(arguments));
@@ -92,7 +94,8 @@ class RelaisCtlTest {
     process.getOutputStream().close();
     whileItRuns.accept(out);
     assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("ends within a minute").isTrue();
-    return new Ran(process.exitValue(), Files.readString(out, UTF_8), Files.readString(err, UTF_8));
+    return new CommandResult(
+        process.exitValue(), Files.readString(out, UTF_8), Files.readString(err, UTF_8));
   }
 
   @Test
@@ -104,35 +107,39 @@ class RelaisCtlTest {
     client.connect("press/7", Connecting::persistent);
     client.subscribe("plant/#", 1);
 
-    Ran early = ctl(first, "clients");
+    CommandResult early = ctl(first, "clients");
     assertThat(early.code()).isEqualTo(1);
     assertThat(early.err()).contains("Password change required", "relais ctl password");
-    assertThat(ctl(first, "password").done().err()).isEmpty();
-    Ran wrong = ctl(first, "clients");
+    assertThat(ctl(first, "password").assertSuccess().err()).isEmpty();
+    CommandResult wrong = ctl(first, "clients");
     assertThat(wrong.code()).isEqualTo(1);
     assertThat(wrong.err()).contains("Wrong account or password");
 
-    assertThat(ctl(admin, "clients").done().out()).contains("client id").contains("press/7");
-    assertThat(Json.MAPPER.readTree(ctl(admin, "clients", "--json").done().out())).hasSize(1);
-    assertThat(ctl(admin, "devices", "show", "press/7").done().out())
+    assertThat(ctl(admin, "clients").assertSuccess().out())
+        .contains("client id")
+        .contains("press/7");
+    assertThat(Json.MAPPER.readTree(ctl(admin, "clients", "--json").assertSuccess().out()))
+        .hasSize(1);
+    assertThat(ctl(admin, "devices", "show", "press/7").assertSuccess().out())
         .contains("Connections:", "127.0.0.1:");
-    ctl(admin, "users", "add", "ann").done();
+    ctl(admin, "users", "add", "ann").assertSuccess();
     Path rules = Files.writeString(folder.resolve("rules.json"), "[{\"effect\": \"allow\"}]");
-    Ran invalid = ctl(admin, "rules", "set", rules.toString());
+    CommandResult invalid = ctl(admin, "rules", "set", rules.toString());
     assertThat(invalid.code()).isEqualTo(1);
     assertThat(invalid.err()).contains("[0].filter").contains("is missing");
     Files.writeString(rules, "[{\"effect\": \"deny\", \"filter\": \"plant/secret\"}]");
-    ctl(admin, "rules", "set", rules.toString()).done();
-    assertThat(ctl(admin, "explain", "publish", "-t", "plant/secret").done().out())
+    ctl(admin, "rules", "set", rules.toString()).assertSuccess();
+    assertThat(ctl(admin, "explain", "publish", "-t", "plant/secret").assertSuccess().out())
         .contains("rule 1 of 1 decides")
         .contains("=> denied");
-    ctl(admin, "clients", "disconnect", "press/7", "--session").done();
+    ctl(admin, "clients", "disconnect", "press/7", "--session").assertSuccess();
     assertThat(ctl(admin, "clients", "show", "press/7").code()).isEqualTo(1);
-    assertThat(ctl(admin, "audit").done().out())
+    assertThat(ctl(admin, "audit").assertSuccess().out())
         .contains("DELETE /api/v1/clients/press%2F7")
         .doesNotContain("anns password");
-    String key = ctl(admin, "keys", "add", "--role", "viewer", "script").done().out().strip();
-    assertThat(ctl(Map.of("RELAIS_KEY", key), "nodes").done().out()).contains("single");
+    String key =
+        ctl(admin, "keys", "add", "--role", "viewer", "script").assertSuccess().out().strip();
+    assertThat(ctl(Map.of("RELAIS_KEY", key), "nodes").assertSuccess().out()).contains("single");
     assertThat(ctl(Map.of("RELAIS_KEY", key), "publish", "-t", "a").err()).contains("operator");
   }
 
@@ -140,8 +147,9 @@ class RelaisCtlTest {
   void a_fleet_gets_generated_passwords_as_a_table() throws IOException {
     var key = Map.of("RELAIS_KEY", String.valueOf(Api.ready(relais).token()));
 
-    Ran generated = ctl(key, "users", "generate", "--count", "3000", "pump-").done();
-    Ran partly = ctl(key, "users", "generate", "pump-0001", "hall \"A\", left");
+    CommandResult generated =
+        ctl(key, "users", "generate", "--count", "3000", "pump-").assertSuccess();
+    CommandResult partly = ctl(key, "users", "generate", "pump-0001", "hall \"A\", left");
 
     List<String> lines = generated.out().lines().toList();
     assertThat(lines).hasSize(3_001).startsWith("username,password");
@@ -152,7 +160,7 @@ class RelaisCtlTest {
     assertThat(partly.code()).isOne();
     assertThat(partly.out()).matches("username,password\n\"hall \"\"A\"\", left\",\\w+");
     assertThat(partly.err()).contains("pump-0001: already exists");
-    assertThat(ctl(key, "users", "login-time").done().out())
+    assertThat(ctl(key, "users", "login-time").assertSuccess().out())
         .contains("Users: 3001, with a slow hash: 0");
 
     String url = "--url=http://127.0.0.1:" + relais.api().getPort();
@@ -165,14 +173,15 @@ class RelaisCtlTest {
             IntStream.range(0, 2_000)
                 .mapToObj(i -> "old-" + i + ":$argon2id$v=19$m=19456,t=2,p=1$c2FsdA$aGFzaA")
                 .toList());
-    ctl(key, "users", "import", slow.toString()).done();
+    ctl(key, "users", "import", slow.toString()).assertSuccess();
     assertThat(run(key, "doctor", url).out())
         .containsPattern("warning +after a restart.*with a slow hash: 2000")
         .contains("relais ctl users generate");
   }
 
   @Test
-  void a_rule_is_tried_and_set_and_its_values_are_queried_exported_and_deleted() throws Exception {
+  void a_rule_is_previewed_and_set_and_its_values_are_queried_exported_and_deleted()
+      throws Exception {
     Api api = Api.ready(relais);
     var key = Map.of("RELAIS_KEY", String.valueOf(api.token()));
     Path file = folder.resolve("plant.json");
@@ -186,8 +195,8 @@ class RelaisCtlTest {
             "--filter=p/{site}",
             "--field=t=temp",
             "--retention=never")
-        .done();
-    Files.writeString(file, ctl(key, "telemetry", "show", "plant", "--json").done().out());
+        .assertSuccess();
+    Files.writeString(file, ctl(key, "telemetry", "show", "plant", "--json").assertSuccess().out());
     MqttSocket client = clients.connected(MQTT_5);
     client.publish("p/lyon", "{broken", 1);
     client.publish("p/lyon", "{\"t\": 21.5}", 1);
@@ -198,14 +207,14 @@ class RelaisCtlTest {
 
     assertThat(
             ctl(key, "telemetry", "try", "--file=" + file, "-t", "p/rome", "-m", "{\"t\": 7}")
-                .done()
+                .assertSuccess()
                 .out())
         .contains("rome", "\"temp\":7");
-    assertThat(ctl(key, "telemetry").done().out()).contains("p/{site}");
-    assertThat(ctl(key, "telemetry", "failures", "plant").done().out())
+    assertThat(ctl(key, "telemetry").assertSuccess().out()).contains("p/{site}");
+    assertThat(ctl(key, "telemetry", "failures", "plant").assertSuccess().out())
         .contains("{broken", "invalid-json");
-    assertThat(ctl(key, "history", "measurements").done().out()).contains("plant", "temp");
-    assertThat(ctl(key, "history", "latest", "--tag=site:lyon").done().out())
+    assertThat(ctl(key, "history", "measurements").assertSuccess().out()).contains("plant", "temp");
+    assertThat(ctl(key, "history", "latest", "--tag=site:lyon").assertSuccess().out())
         .contains("21.5")
         .doesNotContain("oslo");
     assertThat(
@@ -219,33 +228,42 @@ class RelaisCtlTest {
                     "-10m",
                     "--tag=site:lyon",
                     "--tag=site:rome")
-                .done()
+                .assertSuccess()
                 .out())
         .contains("21.5")
         .doesNotContain("oslo");
-    assertThat(ctl(key, "history", "query", "plan", "temp").done().err())
+    assertThat(ctl(key, "history", "query", "plan", "temp").assertSuccess().err())
         .contains("no measurement 'plan'; it has plant");
-    assertThat(ctl(key, "history", "query", "plant", "tmp").done().err())
+    assertThat(ctl(key, "history", "query", "plant", "tmp").assertSuccess().err())
         .contains("no field 'tmp'; it has temp");
-    assertThat(ctl(key, "history", "query", "plant", "temp", "--tag=sit:lyon").done().err())
+    assertThat(
+            ctl(key, "history", "query", "plant", "temp", "--tag=sit:lyon").assertSuccess().err())
         .contains("no tag 'sit'; it has site");
-    assertThat(ctl(key, "history", "query", "plant", "temp", "--tag=site:lion").done().err())
+    assertThat(
+            ctl(key, "history", "query", "plant", "temp", "--tag=site:lion").assertSuccess().err())
         .contains("no series has these tags");
-    assertThat(ctl(key, "history", "query", "plant", "temp", "--from=-3d", "--to=-2d").done().err())
+    assertThat(
+            ctl(key, "history", "query", "plant", "temp", "--from=-3d", "--to=-2d")
+                .assertSuccess()
+                .err())
         .contains("no values in this time range");
-    assertThat(ctl(key, "history", "sql", "select sum(temp) as total from plant").done().out())
+    assertThat(
+            ctl(key, "history", "sql", "select sum(temp) as total from plant")
+                .assertSuccess()
+                .out())
         .isEqualToIgnoringWhitespace("total 18.5");
-    ctl(key, "history", "sql", "select min(site) as s from plant", "-o", csv.toString()).done();
+    ctl(key, "history", "sql", "select min(site) as s from plant", "-o", csv.toString())
+        .assertSuccess();
     assertThat(Files.readAllLines(csv)).containsExactly("s", "lyon");
-    ctl(key, "history", "export", "plant", "-o", csv.toString()).done();
+    ctl(key, "history", "export", "plant", "-o", csv.toString()).assertSuccess();
     assertThat(Files.readString(csv)).contains("lyon,21.5", "oslo,-3");
-    ctl(key, "history", "export", "plant", "--local-time", "-o", csv.toString()).done();
+    ctl(key, "history", "export", "plant", "--local-time", "-o", csv.toString()).assertSuccess();
     assertThat(Files.readString(csv)).containsPattern(" [\\d:]{8}\\.\\d{3},lyon,21.5");
     assertThat(ctl(key, "history", "delete", "plant").code()).isEqualTo(2);
-    ctl(key, "history", "delete", "plant", "--tag=site:oslo").done();
-    ctl(key, "telemetry", "remove", "plant").done();
+    ctl(key, "history", "delete", "plant", "--tag=site:oslo").assertSuccess();
+    ctl(key, "telemetry", "remove", "plant").assertSuccess();
     assertThat(api.get("/api/v1/rules").get("items")).isEmpty();
-    assertThat(ctl(key, "history", "series", "plant").done().out())
+    assertThat(ctl(key, "history", "series", "plant").assertSuccess().out())
         .contains("lyon")
         .doesNotContain("oslo");
   }
@@ -255,12 +273,12 @@ class RelaisCtlTest {
     Api api = Api.ready(relais);
     var key = Map.of("RELAIS_KEY", String.valueOf(api.token()));
 
-    ctl(key, "sinks", "set", "plant-db", "type=http", "url=http://127.0.0.1:1").done();
-    Ran listed = ctl(key, "sinks").done();
-    Ran tested = ctl(key, "sinks", "test", "plant-db");
-    Ran skipped = ctl(key, "sinks", "skip", "plant-db");
-    ctl(key, "sinks", "failures", "plant-db").done();
-    ctl(key, "sinks", "remove", "plant-db").done();
+    ctl(key, "sinks", "set", "plant-db", "type=http", "url=http://127.0.0.1:1").assertSuccess();
+    CommandResult listed = ctl(key, "sinks").assertSuccess();
+    CommandResult tested = ctl(key, "sinks", "test", "plant-db");
+    CommandResult skipped = ctl(key, "sinks", "skip", "plant-db");
+    ctl(key, "sinks", "failures", "plant-db").assertSuccess();
+    ctl(key, "sinks", "remove", "plant-db").assertSuccess();
 
     assertThat(listed.out()).contains("plant-db", "127.0.0.1:1");
     assertThat(skipped.err()).contains("No message is blocking the sink 'plant-db'");
@@ -285,22 +303,22 @@ class RelaisCtlTest {
       Asking.soon(() -> assertThat(api.get("/api/v1/" + list).body()).contains("refused"));
     }
 
-    assertThat(ctl(key, "bridges").done().out())
+    assertThat(ctl(key, "bridges").assertSuccess().out())
         .contains("garage", "mqtt://127.0.0.1:1", "backlog", "last error at", "refused")
         .containsPattern("\\d:\\d\\d[\\d.]*Z");
-    assertThat(ctl(key, "sources").done().out())
+    assertThat(ctl(key, "sources").assertSuccess().out())
         .contains("jobs", "redis://127.0.0.1:2", "received", "last error at", "refused");
   }
 
   @Test
-  void following_a_client_ends_with_the_key_and_says_so() throws Exception {
+  void following_a_client_ends_with_an_error_when_the_key_is_removed() throws Exception {
     Api api = Api.ready(relais);
     Api.Answer key =
         api.post("/api/v1/keys", Api.json("{'name': 'k', 'role': 'operator'}")).is(201);
     MqttSocket client = clients.open(MQTT_5);
     client.connect("press-7");
 
-    Ran result =
+    CommandResult result =
         ctl(
             Map.of("RELAIS_KEY", key.text("key")),
             out -> {
@@ -331,10 +349,10 @@ class RelaisCtlTest {
     var admin = Map.of("RELAIS_PASSWORD", Api.PASSWORD);
 
     String[] add = {"bans", "add", "--kind", "client", "press/7", "--for", "10m"};
-    String id = ctl(admin, add).done().out().strip().replace("banned: ", "");
+    String id = ctl(admin, add).assertSuccess().out().strip().replace("banned: ", "");
     assertThat(ctl(admin, add).err()).contains("is already banned");
-    assertThat(ctl(admin, "bans").done().out()).contains(id).contains("press/7");
-    ctl(admin, "bans", "remove", id).done();
+    assertThat(ctl(admin, "bans").assertSuccess().out()).contains(id).contains("press/7");
+    ctl(admin, "bans", "remove", id).assertSuccess();
     assertThat(api.get("/api/v1/bans").get("items")).isEmpty();
     assertThat(ctl(admin, "bans", "add", "--kind", "all", "x").code()).isEqualTo(2);
     assertThat(ctl(admin, "bans", "add", "--kind", "user", "x", "--for", "soon").code())
@@ -343,7 +361,7 @@ class RelaisCtlTest {
   }
 
   @Test
-  void an_operator_sees_what_is_subscribed_counted_and_waiting() throws Exception {
+  void an_operator_lists_subscriptions_topic_metrics_and_delayed_messages() throws Exception {
     Api api = Api.ready(relais);
     var admin = Map.of("RELAIS_PASSWORD", Api.PASSWORD);
     MqttSocket client = clients.open(MQTT_5);
@@ -351,42 +369,48 @@ class RelaisCtlTest {
     client.subscribe("plant/#", 1);
     client.publish("$delayed/600/plant/late", "later", 1);
 
-    ctl(admin, "topic-metrics", "add", "plant/+").done();
-    assertThat(ctl(admin, "topic-metrics").done().out()).contains("plant/+");
-    assertThat(ctl(admin, "topics", "-t", "plant/x").done().out()).contains("plant/#");
-    assertThat(ctl(admin, "sessions", "--connected", "true").done().out()).contains("press/7");
-    assertThat(ctl(admin, "delayed").done().out()).contains("plant/late").contains("later");
+    ctl(admin, "topic-metrics", "add", "plant/+").assertSuccess();
+    assertThat(ctl(admin, "topic-metrics").assertSuccess().out()).contains("plant/+");
+    assertThat(ctl(admin, "topics", "-t", "plant/x").assertSuccess().out()).contains("plant/#");
+    assertThat(ctl(admin, "sessions", "--connected", "true").assertSuccess().out())
+        .contains("press/7");
+    assertThat(ctl(admin, "delayed").assertSuccess().out())
+        .contains("plant/late")
+        .contains("later");
     String id = api.get("/api/v1/delayed").get("items").get(0).get("id").stringValue();
-    ctl(admin, "delayed", "remove", id).done();
-    assertThat(ctl(admin, "metrics").done().out()).contains("messagesReceived");
-    assertThat(ctl(admin, "alarms", "history").done().out()).contains("cleared at");
-    assertThat(ctl(admin, "slow-subscribers", "--by", "growth").done().out())
+    ctl(admin, "delayed", "remove", id).assertSuccess();
+    assertThat(ctl(admin, "metrics").assertSuccess().out()).contains("messagesReceived");
+    assertThat(ctl(admin, "alarms", "history").assertSuccess().out()).contains("cleared at");
+    assertThat(ctl(admin, "slow-subscribers", "--by", "growth").assertSuccess().out())
         .contains("queue growth");
     api.close();
   }
 
   @Test
-  void the_configuration_is_changed_shown_and_taken_back() throws Exception {
+  void the_configuration_is_changed_shown_and_reverted() throws Exception {
     Api.ready(relais).close();
     var admin = Map.of("RELAIS_PASSWORD", Api.PASSWORD);
 
-    Ran dry = ctl(admin, "config", "set", "limits.topic-alias=7", "--dry-run").done();
-    Ran set = ctl(admin, "config", "set", "limits.topic-alias=7", "mqtt.max-qos=1").done();
+    CommandResult dry =
+        ctl(admin, "config", "set", "limits.topic-alias=7", "--dry-run").assertSuccess();
+    CommandResult set =
+        ctl(admin, "config", "set", "limits.topic-alias=7", "mqtt.max-qos=1").assertSuccess();
 
     assertThat(dry.out()).contains("limits.topic-alias").contains("Nothing was changed.");
     assertThat(set.out()).contains("This is revision 1.");
-    assertThat(ctl(admin, "config", "show", "limits.topic-alias").done().out())
+    assertThat(ctl(admin, "config", "show", "limits.topic-alias").assertSuccess().out())
         .contains("API, revision 1");
-    assertThat(ctl(admin, "config", "history").done().out())
+    assertThat(ctl(admin, "config", "history").assertSuccess().out())
         .contains("limits.topic-alias: 64 -> 7");
-    assertThat(ctl(admin, "config", "revert", "0").done().out()).contains("limits.topic-alias");
-    Ran wrong = ctl(admin, "config", "set", "limits.topic-alias=many");
+    assertThat(ctl(admin, "config", "revert", "0").assertSuccess().out())
+        .contains("limits.topic-alias");
+    CommandResult wrong = ctl(admin, "config", "set", "limits.topic-alias=many");
     assertThat(wrong.code()).isEqualTo(1);
     assertThat(wrong.err()).contains("limits.topic-alias: is 'many'; write a whole number");
   }
 
   @Test
-  void a_node_behind_tls_is_believed_by_its_authority() throws Exception {
+  void a_node_with_tls_is_trusted_only_with_the_right_ca() throws Exception {
     Certificates right = Certificates.make(Files.createDirectory(folder.resolve("right")));
     Certificates other = Certificates.make(Files.createDirectory(folder.resolve("other")));
     try (EmbeddedRelais secure =
@@ -401,9 +425,11 @@ class RelaisCtlTest {
               "RELAIS_URL",
               "https://127.0.0.1:" + secure.api().getPort());
 
-      Ran nodes = ctl(admin, "nodes", "--cafile", right.authority().toString()).done();
-      Ran unknown = ctl(admin, "nodes");
-      Ran wrong = ctl(admin, "nodes", "--insecure", "--cafile", other.authority().toString());
+      CommandResult nodes =
+          ctl(admin, "nodes", "--cafile", right.authority().toString()).assertSuccess();
+      CommandResult unknown = ctl(admin, "nodes");
+      CommandResult wrong =
+          ctl(admin, "nodes", "--insecure", "--cafile", other.authority().toString());
 
       assertThat(nodes.out()).contains("single");
       assertThat(unknown.code()).isEqualTo(1);
@@ -419,7 +445,8 @@ class RelaisCtlTest {
     try (var frozen = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       String url = "http://127.0.0.1:" + frozen.getLocalPort();
 
-      Ran silent = ctl(Map.of("RELAIS_PASSWORD", "x", "RELAIS_URL", url), "cluster", "status");
+      CommandResult silent =
+          ctl(Map.of("RELAIS_PASSWORD", "x", "RELAIS_URL", url), "cluster", "status");
 
       assertThat(silent.code()).isEqualTo(1);
       assertThat(silent.err()).contains(url + " did not respond within 10 s");
@@ -427,8 +454,9 @@ class RelaisCtlTest {
   }
 
   @Test
-  void a_node_that_is_not_there_is_said_so() throws Exception {
-    Ran none = ctl(Map.of("RELAIS_PASSWORD", "x", "RELAIS_URL", "http://127.0.0.1:1"), "nodes");
+  void an_unreachable_node_is_reported() throws Exception {
+    CommandResult none =
+        ctl(Map.of("RELAIS_PASSWORD", "x", "RELAIS_URL", "http://127.0.0.1:1"), "nodes");
 
     assertThat(none.code()).isEqualTo(1);
     assertThat(none.err()).contains("Cannot connect to http://127.0.0.1:1");
@@ -437,9 +465,9 @@ class RelaisCtlTest {
   }
 
   @Test
-  void without_a_password_the_node_is_not_asked() throws Exception {
-    Ran nobody = ctl(Map.of("RELAIS_URL", "http://127.0.0.1:1"), "nodes");
-    Ran user = ctl(Map.of("RELAIS_PASSWORD", "public"), "users", "add", "ann");
+  void without_a_password_no_request_is_sent() throws Exception {
+    CommandResult nobody = ctl(Map.of("RELAIS_URL", "http://127.0.0.1:1"), "nodes");
+    CommandResult user = ctl(Map.of("RELAIS_PASSWORD", "public"), "users", "add", "ann");
 
     assertThat(nobody.code()).isEqualTo(1);
     assertThat(nobody.err()).contains("No password. Set RELAIS_PASSWORD or RELAIS_KEY");
@@ -448,14 +476,17 @@ class RelaisCtlTest {
   }
 
   @Test
-  void a_maker_takes_a_proposal_moves_a_history_and_decodes_a_payload() throws Exception {
+  void a_user_applies_a_proposed_rule_copies_a_history_and_decodes_a_payload() throws Exception {
     Api api = Api.ready(relais);
     var admin = Map.of("RELAIS_PASSWORD", Api.PASSWORD);
     String proposal =
-        ctl(admin, "data-rules", "propose", "-t", "a/m1", "-m", "{\"t\": \"9,5\"}").done().out();
+        ctl(admin, "data-rules", "propose", "-t", "a/m1", "-m", "{\"t\": \"9,5\"}")
+            .assertSuccess()
+            .out();
     Path rule = Files.writeString(folder.resolve("rule.json"), proposal);
-    ctl(admin, "data-rules", "set", "a", "--file", "" + rule, "--republish", "b/{device}").done();
-    ctl(admin, "data-rules", "set", "moved", "--filter", "c/{device}").done();
+    ctl(admin, "data-rules", "set", "a", "--file", "" + rule, "--republish", "b/{device}")
+        .assertSuccess();
+    ctl(admin, "data-rules", "set", "moved", "--filter", "c/{device}").assertSuccess();
     MqttSocket reader = clients.connected(MQTT_5).subscribe("b/m1", 1);
 
     clients.connected(MQTT_5).publish("a/m1", "{\"t\": \"9,5\"}", 1);
@@ -463,8 +494,8 @@ class RelaisCtlTest {
     assertThat(MqttSocket.text(reader.receive())).isEqualTo("{\"t\":9.5}");
     Asking.soon(() -> assertThat(Asking.sql(api, "SELECT t FROM a")).isEqualTo("[[9.5]]"));
     String file = folder.resolve("a.parquet").toString();
-    ctl(admin, "history", "export", "a", "--output", file).done();
-    ctl(admin, "history", "import", "moved", file).done();
+    ctl(admin, "history", "export", "a", "--output", file).assertSuccess();
+    ctl(admin, "history", "import", "moved", file).assertSuccess();
     assertThat(Asking.sql(api, "FROM moved")).isEqualTo(Asking.sql(api, "FROM a"));
     api.post(
             "/api/v1/publish",
@@ -473,21 +504,21 @@ class RelaisCtlTest {
         .is(200);
     assertThat(
             run(admin, "sub", "-p", "" + relais.tcp().getPort(), "-t", "m", "-C", "1", "--decode")
-                .done()
+                .assertSuccess()
                 .out())
         .isEqualToIgnoringNewLines("{\"t\":21.3}");
   }
 
   @Test
-  void text_from_clients_gives_no_commands_to_the_terminal() throws IOException {
+  void text_from_clients_cannot_inject_terminal_control_codes() throws IOException {
     var key = Map.of("RELAIS_KEY", String.valueOf(Api.ready(relais).token()));
     String control = Character.toString(0x9b);
     String reverse = Character.toString(0x202e);
     String id = "é" + control + "2J" + reverse + Character.toString(0xe0041);
     clients.open(MQTT_5).connect(id);
 
-    String table = ctl(key, "clients").done().out();
-    String json = ctl(key, "clients", "--json").done().out();
+    String table = ctl(key, "clients").assertSuccess().out();
+    String json = ctl(key, "clients", "--json").assertSuccess().out();
 
     assertThat(table).contains("é�2J��");
     assertThat(json).doesNotContain(control, reverse);
@@ -495,7 +526,7 @@ class RelaisCtlTest {
   }
 
   @Test
-  void sub_escapes_commands_for_a_terminal_but_not_for_a_pipe() throws IOException {
+  void sub_escapes_control_codes_for_a_terminal_but_not_for_a_pipe() throws IOException {
     String where = " -h 127.0.0.1 -t kept -p " + relais.tcp().getPort();
     Commands.run(("mosquitto_pub -q 1 -r -m \033[2J" + where).split(" "));
     List<String> sub = RelaisProcess.command(List.of(), ("sub -C 1 -W 60" + where).split(" "));
@@ -506,7 +537,7 @@ class RelaisCtlTest {
   }
 
   @Test
-  void removing_a_key_names_those_that_it_has_created() throws IOException {
+  void removing_a_key_lists_the_keys_that_it_created() throws IOException {
     Api api = Api.ready(relais);
     var admin = Map.of("RELAIS_KEY", String.valueOf(api.token()));
     List<String> ids = new ArrayList<>();

@@ -21,7 +21,7 @@ class ReloadTest {
   @TempDir private Path folder;
 
   @Test
-  void sighup_reads_the_file_again_and_a_wrong_one_is_reported_and_changes_nothing()
+  void sighup_reloads_the_file_and_an_invalid_file_is_reported_and_changes_nothing()
       throws IOException, InterruptedException {
     Path file = Files.writeString(folder.resolve("relais.yaml"), "limits: {topic-alias: 5}\n");
     try (RelaisProcess relais = RelaisProcess.start(file);

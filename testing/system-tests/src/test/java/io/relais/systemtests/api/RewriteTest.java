@@ -43,7 +43,7 @@ class RewriteTest {
   }
 
   @EachVersion
-  void a_message_goes_to_the_topic_that_a_rule_makes_at_each_qos(ProtocolVersion version) {
+  void a_message_goes_to_the_rewritten_topic_at_each_qos(ProtocolVersion version) {
     rules(rule("publish", "old/#", "^old/(.*)", "new/%c/$1"));
     MqttSocket subscriber = clients.connected(MQTT_5).subscribe("#", 2);
     MqttSocket publisher = clients.open(version);
@@ -62,7 +62,7 @@ class RewriteTest {
   }
 
   @Test
-  void properties_aliases_and_subscribers_on_all_loops_and_versions_are_served() {
+  void rewriting_works_with_properties_aliases_and_subscribers_of_any_loop_and_version() {
     rules(rule("publish", "old/+", "^old/(.*)", "new/$1"));
     MqttSocket[] subscribers = {
       clients.connected(MQTT_5).subscribe("new/a", 1),
@@ -92,7 +92,7 @@ class RewriteTest {
   }
 
   @EachVersion
-  void filters_are_rewritten_in_subscribe_and_unsubscribe_in_shared_ones_too(
+  void plain_and_shared_filters_are_rewritten_in_subscribe_and_unsubscribe(
       ProtocolVersion version) {
     rules(rule("subscribe", "old/#", "^old/(.*)", "new/$1"));
     MqttSocket publisher = clients.connected(MQTT_5);
@@ -129,7 +129,7 @@ class RewriteTest {
   }
 
   @Test
-  void rules_of_access_see_the_new_topic_and_explain_shows_the_step() {
+  void access_rules_see_the_rewritten_topic_and_explain_shows_the_step() {
     rules(rule("all", "old/#", "^old/(.*)", "new/$1"), rule("publish", "me", "^me$", "of/%u"));
     api.put(
             "/api/v1/authorization/rules",
@@ -170,7 +170,7 @@ class RewriteTest {
   }
 
   @Test
-  void rules_hold_at_once_for_who_is_connected_and_are_checked_at_their_fields() {
+  void rules_apply_at_once_to_connected_clients_and_errors_name_the_field() {
     MqttSocket subscriber = clients.connected(MQTT_5).subscribe("#", 0);
     MqttSocket publisher = clients.connected(MQTT_5);
     publisher.publish("a", "1", 1);
@@ -191,7 +191,7 @@ class RewriteTest {
   }
 
   @Test
-  void rules_of_the_configuration_decide() {
+  void rules_in_the_configuration_take_precedence() {
     relais.restart(
         "rewrite.0.source-topic=a/#", "rewrite.0.regex=^a/(.*)", "rewrite.0.destination=b/$1");
     api = Api.ready(relais);

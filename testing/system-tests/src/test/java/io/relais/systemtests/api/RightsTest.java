@@ -27,7 +27,7 @@ class RightsTest {
 
   /// All endpoints except the public ones, each with the minimum role and the scope that it
   /// requires. Add a line here for each new endpoint.
-  private static final String CALLS =
+  private static final String ENDPOINTS =
       """
       GET session | viewer | session:read
       DELETE session | viewer | session:write
@@ -239,12 +239,12 @@ class RightsTest {
   }
 
   @Test
-  void each_call_asks_for_its_role_and_its_scope() {
-    List<String> calls = CALLS.lines().toList();
+  void each_endpoint_requires_its_role_and_its_scope() {
+    List<String> calls = ENDPOINTS.lines().toList();
     String[] scopes =
         calls.stream().map(line -> line.split(" \\| ", -1)[2]).distinct().toArray(String[]::new);
-    Api reads = key("administrator", ending(scopes, ":read"));
-    Api writes = key("administrator", ending(scopes, ":write"));
+    Api reads = key("administrator", withSuffix(scopes, ":read"));
+    Api writes = key("administrator", withSuffix(scopes, ":write"));
     Api anonymous = api.as(null);
     keys.put("nobody", anonymous);
     List<String> mismatches = new ArrayList<>();
@@ -273,15 +273,15 @@ class RightsTest {
     }
 
     assertThat(mismatches).isEmpty();
-    assertThat(calls).containsExactlyInAnyOrderElementsOf(told());
+    assertThat(calls).containsExactlyInAnyOrderElementsOf(documentedEndpoints());
   }
 
-  private static String[] ending(String[] scopes, String end) {
+  private static String[] withSuffix(String[] scopes, String end) {
     return Arrays.stream(scopes).filter(scope -> scope.endsWith(end)).toArray(String[]::new);
   }
 
   /// Returns the role and scope that the OpenAPI document gives for each protected endpoint.
-  private List<String> told() {
+  private List<String> documentedEndpoints() {
     List<String> endpoints = new ArrayList<>();
     for (var path : api.get(PATH + "openapi.json").get("paths").properties()) {
       for (var call : path.getValue().properties()) {
@@ -320,7 +320,7 @@ class RightsTest {
         "alarms.refused-connects | 0",
         "log.level | 'error'",
       })
-  void a_key_for_the_configuration_changes_limits_and_nothing_that_gives_it_more(
+  void a_configuration_key_can_change_limits_but_not_settings_that_escalate_privileges(
       String key, String value) {
     Api scoped = key("administrator", "configuration:write", "configuration:read");
     String change = json("{'changes': {'" + key + "': " + value + "}}");
@@ -337,7 +337,7 @@ class RightsTest {
   }
 
   @Test
-  void a_key_for_the_configuration_neither_takes_back_nor_restores_what_it_may_not_set() {
+  void a_configuration_key_cannot_unset_or_restore_settings_that_it_may_not_set() {
     Api scoped = key("administrator", "configuration:write", "configuration:read");
     change(api, "{'log.level': 'warn'}").is(200);
     change(api, "{'log.level': null}").is(200);
@@ -363,7 +363,7 @@ class RightsTest {
   }
 
   @Test
-  void a_key_makes_none_that_may_more_or_lives_longer() {
+  void a_key_cannot_create_a_key_that_outlives_it() {
     String ends = "'expiresAt': '2099-01-01T00:00:00Z'";
     Api ending =
         api.as(
@@ -384,7 +384,7 @@ class RightsTest {
   }
 
   @Test
-  void who_may_not_listen_records_no_payloads() {
+  void tracing_payloads_requires_the_subscribe_scope() {
     Api scoped = key("operator", "traces:write", "clients:read");
     String trace = "{'name': 't', 'clientId': 'c', 'payloadBytes': %d}";
 
@@ -399,7 +399,7 @@ class RightsTest {
   }
 
   @Test
-  void secrets_of_services_come_out_nowhere_but_where_they_are_changed() {
+  void secrets_in_service_urls_are_shown_only_where_they_can_be_edited() {
     String url =
         "https://auth.example.invalid/services/" + SECRET + "/" + SECRET + "?key=" + SECRET;
     String change = "{'changes': {'authentication.http.url': '" + url + "'}}";
@@ -427,7 +427,7 @@ class RightsTest {
   }
 
   @Test
-  void nobody_sends_a_file_as_the_header_of_a_webhook() {
+  void the_api_cannot_set_a_file_as_the_value_of_a_webhook_header() {
     String header = "'value-file': '/etc/hostname'";
     Api.Answer refused =
         change(
@@ -444,7 +444,7 @@ class RightsTest {
   /// Uses a revision as it was stored by earlier versions, which allowed the API to set webhook
   /// headers.
   @Test
-  void secrets_of_old_revisions_stay_in_force_but_are_not_told() {
+  void secrets_in_old_revisions_stay_in_effect_but_are_not_shown() {
     String hook =
         "{'name': 'x', 'url': 'https://a.example/b/%s', 'events': ['client.connected'],"
             + " 'headers': [{'name': 'X', 'value': '%s'}]}";

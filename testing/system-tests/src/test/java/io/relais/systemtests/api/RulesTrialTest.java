@@ -25,7 +25,7 @@ class RulesTrialTest {
   private final Clients clients = relais.clients();
   private final Api api = Api.ready(relais);
 
-  private Api.Answer tried(String rules) {
+  private Api.Answer tryRules(String rules) {
     return api.post(RULES + "/try", json(rules)).is(200);
   }
 
@@ -54,7 +54,7 @@ class RulesTrialTest {
   }
 
   @Test
-  void what_would_change_is_told_for_subscriptions_of_who_is_here_and_away_and_for_messages() {
+  void a_trial_reports_changes_for_online_and_offline_subscriptions_and_for_messages() {
     connected("here").subscribe("plant/+/state", 1).subscribe("office", 1);
     connected("away").subscribe("$share/g/plant/#", 1).disconnect();
     MqttSocket press = connected("press");
@@ -64,7 +64,7 @@ class RulesTrialTest {
     press.publish("plant/7/state", "y", 1);
 
     Api.Answer trial =
-        tried(
+        tryRules(
             "[{'effect': 'deny', 'action': 'publish', 'filter': 'plant/#'},"
                 + " {'effect': 'deny', 'action': 'subscribe', 'filter': 'plant/7/secret'},"
                 + " {'effect': 'allow', 'filter': 'plant/#'}, {'effect': 'allow', 'filter':"
@@ -84,7 +84,7 @@ class RulesTrialTest {
   }
 
   @Test
-  void who_published_is_known_when_it_is_gone() {
+  void a_trial_covers_a_publisher_that_has_disconnected() {
     api.post("/api/v1/users", Api.signIn("ann", "anns password")).is(201);
     MqttSocket client = clients.open(MQTT_5);
     client.connect("once", options -> options.username("ann").password("anns password"));
@@ -92,7 +92,7 @@ class RulesTrialTest {
     client.disconnect();
 
     Api.Answer trial =
-        tried(
+        tryRules(
             "[{'effect': 'deny', 'filter': 'a', 'username': 'ann'}, {'effect': 'allow', 'filter':"
                 + " '#'}]");
 
@@ -101,41 +101,41 @@ class RulesTrialTest {
   }
 
   @Test
-  void who_would_be_disconnected_is_told() {
+  void a_trial_reports_clients_that_would_be_disconnected() {
     connected("press");
     connected("thief");
 
-    Api.Answer trial = tried("[{'effect': 'allow', 'action': 'connect', 'clientId': 'press'}]");
+    Api.Answer trial = tryRules("[{'effect': 'allow', 'action': 'connect', 'clientId': 'press'}]");
 
     assertThat(changes(trial)).containsExactly("connect thief  allow->deny null->null");
   }
 
   @Test
-  void a_last_rule_that_denies_all_changes_nothing_for_what_those_before_it_allow() {
+  void a_final_deny_all_rule_changes_nothing_that_earlier_rules_allow() {
     connected("here").subscribe("plant/+", 1);
     api.put(RULES, json("[{'effect': 'allow', 'filter': 'plant/#'}]")).is(204);
 
     Api.Answer trial =
-        tried("[{'effect': 'allow', 'filter': 'plant/#'}, {'effect': 'deny', 'filter': '#'}]");
+        tryRules("[{'effect': 'allow', 'filter': 'plant/#'}, {'effect': 'deny', 'filter': '#'}]");
 
     assertThat(changes(trial)).isEmpty();
   }
 
   @Test
-  void no_more_than_500_changes_are_told() {
+  void a_trial_reports_at_most_500_changes() {
     MqttSocket client = connected("many");
     for (int i = 0; i < 600; i++) {
       client.subscribe("t/" + i, 0);
     }
 
-    Api.Answer trial = tried("[{'effect': 'deny', 'filter': '#'}]");
+    Api.Answer trial = tryRules("[{'effect': 'deny', 'filter': '#'}]");
 
     assertThat(trial.get("changes")).hasSize(500);
     assertThat(trial.get("truncated").booleanValue()).isTrue();
   }
 
   @Test
-  void rules_that_are_tried_are_checked_like_those_that_are_set() {
+  void a_trial_validates_rules_in_the_same_way_as_setting_them() {
     api.post(RULES + "/try", json("[{'effect': 'allow'}]")).isWrongAt("[0].filter");
     api.post(RULES + "/try", json("[{'effect': 'allow', 'filter': '#', 'maxQos': 3}]"))
         .isWrongAt("[0].maxQos");
@@ -162,7 +162,7 @@ class RulesTrialTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5, 6})
-  void random_rules_change_what_was_told(int seed) {
+  void random_rules_change_exactly_what_the_trial_predicted(int seed) {
     var random = new Random(seed);
     String[] topics = {"a/b", "a/c", "c1/x", "z"};
     MqttSocket client = clients.open(MQTT_5);
@@ -173,10 +173,10 @@ class RulesTrialTest {
     String before = random(random);
     String after = random(random);
     api.put(RULES, json(before)).is(204);
-    List<String> accessBefore = able(topics);
+    List<String> accessBefore = explainAccess(topics);
 
     List<String> predicted = new ArrayList<>();
-    for (String change : changes(tried(after))) {
+    for (String change : changes(tryRules(after))) {
       String normalized =
           change.replaceAll(" [^ ]+$", "").replace(" c1 ", " ").replace("part", "allow");
       if (!normalized.endsWith("allow->allow")) {
@@ -184,7 +184,7 @@ class RulesTrialTest {
       }
     }
     api.put(RULES, json(after)).is(204);
-    List<String> accessAfter = able(topics);
+    List<String> accessAfter = explainAccess(topics);
 
     List<String> changed = new ArrayList<>();
     for (int i = 0; i < accessBefore.size(); i++) {
@@ -200,7 +200,7 @@ class RulesTrialTest {
 
   /// Returns what explain says about publishing and subscribing to each topic. [ExplainApiTest]
   /// checks that explain matches what the broker does.
-  private List<String> able(String... topics) {
+  private List<String> explainAccess(String... topics) {
     List<String> verdicts = new ArrayList<>();
     for (String topic : topics) {
       verdicts.add("publish " + topic + " " + explained("publish", "topic", topic));

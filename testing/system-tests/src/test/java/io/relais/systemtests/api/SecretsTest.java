@@ -121,7 +121,8 @@ class SecretsTest {
 
   @Test
   @Tag("tools")
-  void a_backup_has_no_secret_and_is_whole_with_the_key_or_a_passphrase() throws IOException {
+  void a_backup_reveals_no_secret_and_restores_secrets_with_the_key_or_a_passphrase()
+      throws IOException {
     Api api;
     Path plain;
     Path withPassphrase;
@@ -235,7 +236,7 @@ class SecretsTest {
   }
 
   @Test
-  void backups_of_an_earlier_installation_are_whole_until_its_operator_opts_in()
+  void backups_of_an_upgraded_installation_contain_the_key_until_the_operator_excludes_it()
       throws IOException {
     Api api;
     try (var relais = start("data")) {
@@ -277,7 +278,7 @@ class SecretsTest {
 
   @Test
   @Tag("cluster")
-  void nodes_share_the_key_beside_their_log() throws IOException {
+  void nodes_share_the_encryption_key_outside_the_log() throws IOException {
     try (var cluster = new LoopbackCluster(folder)) {
       Api api = cluster.api("n1");
       cluster.stop("n3");

@@ -73,7 +73,7 @@ class SignInTest {
         "Host: localhost\r\nOrigin: http://evil.example.com",
         "Host: localhost\r\nOrigin: null",
       })
-  void nobody_behind_a_proxy_or_a_page_of_others_knows_the_first_password(String headers)
+  void the_default_password_is_refused_for_proxied_and_cross_site_requests(String headers)
       throws IOException {
     try (EmbeddedRelais relais = EmbeddedRelais.start()) {
       assertThat(raw(relais, headers)).startsWith("HTTP/1.1 401");
@@ -82,7 +82,7 @@ class SignInTest {
   }
 
   @Test
-  void the_page_learns_whether_the_first_password_works_for_who_looks_at_it() throws IOException {
+  void the_api_reports_whether_the_default_password_works_for_the_caller() throws IOException {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = new Api(relais.api())) {
       assertThat(api.get(FIRST).is(200).get("known").booleanValue()).isTrue();
@@ -97,8 +97,7 @@ class SignInTest {
   }
 
   @Test
-  void pages_of_other_sites_sign_nobody_in_and_programs_may_call_their_bodies_what_they_like()
-      throws IOException {
+  void cross_site_sign_ins_are_refused_and_programs_may_use_any_content_type() throws IOException {
     try (EmbeddedRelais relais = EmbeddedRelais.start("admin.password=given at start")) {
       String right = signIn("admin", "given at start");
       for (String page :
@@ -127,7 +126,7 @@ class SignInTest {
   }
 
   @Test
-  void a_viewer_ends_no_session_but_its_own_and_leaves_streams_to_others() throws Exception {
+  void a_viewer_evicts_only_its_own_sessions_and_cannot_use_up_all_streams() throws Exception {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = Api.ready(relais)) {
       Api.addAccount(relais, "bob", Role.VIEWER);
@@ -192,8 +191,7 @@ class SignInTest {
   }
 
   @Test
-  void
-      guessing_is_slowed_for_one_account_from_one_address_and_the_right_password_counts_then_too() {
+  void guessing_is_throttled_per_account_and_address_even_for_the_right_password() {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = Api.ready(relais)) {
       api.post(
@@ -214,7 +212,7 @@ class SignInTest {
 
   @Test
   @Tag("faults")
-  void many_sign_ins_at_once_keep_nobody_out_at_the_same_address() throws IOException {
+  void many_concurrent_sign_ins_do_not_lock_out_others_at_the_same_address() throws IOException {
     List<Socket> strangers = new ArrayList<>();
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = Api.ready(relais)) {
@@ -247,7 +245,7 @@ class SignInTest {
   }
 
   @Test
-  void a_token_ends_with_its_session_and_all_others_with_a_new_password() {
+  void signing_out_revokes_the_token_and_a_password_change_revokes_all_other_tokens() {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = Api.ready(relais)) {
       String second = api.post(SESSION, signIn("admin", PASSWORD)).text("token");
@@ -310,7 +308,7 @@ class SignInTest {
   }
 
   @Test
-  void a_token_or_a_key_tells_who_it_is() {
+  void the_session_endpoint_identifies_the_owner_of_a_token_or_key() {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = new Api(relais.api())) {
       Api.Answer in = api.post(SESSION, signIn("admin", "public")).is(200);
@@ -348,7 +346,7 @@ class SignInTest {
   }
 
   @Test
-  void who_is_unknown_is_told_so_before_what_is_not_there() {
+  void an_unauthenticated_caller_gets_401_instead_of_404() {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = Api.ready(relais)) {
       api.as(null).get("/api/v1/nothing").is(401);
@@ -359,7 +357,8 @@ class SignInTest {
   }
 
   @Test
-  void accounts_and_tokens_outlast_a_restart_and_the_first_password_does_not(@TempDir Path data) {
+  void accounts_and_tokens_survive_a_restart_and_the_default_password_stays_invalid(
+      @TempDir Path data) {
     String token;
     String[] onDisk = {"store=disk", "data=" + data};
     try (EmbeddedRelais relais = EmbeddedRelais.start(onDisk);
@@ -376,7 +375,7 @@ class SignInTest {
   }
 
   @Test
-  void a_password_that_was_given_is_the_first_one() {
+  void a_configured_password_replaces_the_default_password() {
     try (EmbeddedRelais relais = EmbeddedRelais.start("admin.password=given at start");
         Api api = new Api(relais.api())) {
       api.post(SESSION, signIn("admin", "public")).is(401);
@@ -386,8 +385,8 @@ class SignInTest {
   }
 
   @Test
-  void where_others_can_reach_it_a_password_is_made_that_only_the_owner_can_read(@TempDir Path data)
-      throws IOException {
+  void a_publicly_bound_api_generates_a_password_file_that_only_its_owner_can_read(
+      @TempDir Path data) throws IOException {
     try (EmbeddedRelais relais =
             EmbeddedRelais.start("store=disk", "data=" + data, "admin.bind=0.0.0.0:0");
         Api api = new Api(relais.api())) {
@@ -401,7 +400,7 @@ class SignInTest {
   }
 
   @Test
-  void an_address_that_is_taken_is_refused_with_the_option_that_names_another() {
+  void the_error_for_an_address_in_use_suggests_another_port() {
     int port = ServerProcess.freePort();
     try (EmbeddedRelais relais = EmbeddedRelais.start("admin.bind=127.0.0.1:" + port)) {
       String taken = "127.0.0.1:" + relais.api().getPort();
@@ -413,8 +412,7 @@ class SignInTest {
   }
 
   @Test
-  void the_program_tells_where_the_first_password_is_whatever_the_level_of_its_log()
-      throws InterruptedException {
+  void the_first_password_notice_is_printed_at_any_log_level() throws InterruptedException {
     try (RelaisProcess relais = RelaisProcess.start("log.level=error", "admin.bind=0.0.0.0:0")) {
       String line = "The first password of the account 'admin' is ";
       for (int i = 0; i < 1_000 && !relais.output().contains(line); i++) {

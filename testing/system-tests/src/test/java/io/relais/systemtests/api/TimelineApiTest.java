@@ -44,12 +44,12 @@ class TimelineApiTest {
   private List<String> timeline(String clientId) {
     List<String> entries = new ArrayList<>();
     for (JsonNode entry : api.get("/api/v1/clients/" + clientId + "/timeline").get("items")) {
-      entries.add(words(entry));
+      entries.add(describe(entry));
     }
     return entries;
   }
 
-  private static String words(JsonNode entry) {
+  private static String describe(JsonNode entry) {
     return entry.get("direction").stringValue() + " " + entry.get("text").stringValue();
   }
 
@@ -67,7 +67,7 @@ class TimelineApiTest {
   }
 
   @Test
-  void how_a_client_came_and_went_is_remembered_without_anybody_having_watched() {
+  void connect_and_disconnect_are_recorded_without_an_active_trace() {
     MqttSocket client = clients.open(MQTT_5);
     client.connect("press-7", options -> options.username("ann").password("a secret"));
     client.subscribe("plant/#", 1).publish("office", "x", 1);
@@ -93,7 +93,7 @@ class TimelineApiTest {
   }
 
   @Test
-  void why_a_client_was_refused_is_told_even_if_its_version_cannot_say() {
+  void the_refusal_reason_is_recorded_even_if_the_mqtt_version_cannot_send_it() {
     api.post("/api/v1/users", json("{'username': 'ann', 'password': 'anns password'}")).is(201);
     MqttSocket client = clients.open(MQTT_3_1_1).timeout(Duration.ofSeconds(30));
 
@@ -118,7 +118,7 @@ class TimelineApiTest {
     String cursor = "";
     for (int pages = 0; pages < 10; pages++) {
       Api.Answer page = api.get("/api/v1/clients/press-7/timeline?limit=5" + cursor).is(200);
-      page.get("items").forEach(entry -> seen.add(words(entry)));
+      page.get("items").forEach(entry -> seen.add(describe(entry)));
       if (page.get("next").isNull()) {
         break;
       }
@@ -130,8 +130,7 @@ class TimelineApiTest {
 
   @Test
   @Timeout(value = 60, unit = TimeUnit.SECONDS)
-  void a_client_is_followed_from_before_it_connects_with_payloads_if_they_are_asked_for()
-      throws Exception {
+  void a_live_timeline_can_start_before_connect_and_has_payloads_on_request() throws Exception {
     Iterator<String> live = follow("/api/v1/clients/press-7/timeline/live?payloadBytes=4");
     Iterator<String> withoutPayloads = follow("/api/v1/clients/press-7/timeline/live");
 
@@ -142,11 +141,11 @@ class TimelineApiTest {
     client.disconnect();
 
     List<JsonNode> seen = new ArrayList<>();
-    while (seen.isEmpty() || !words(seen.getLast()).startsWith("note ended")) {
+    while (seen.isEmpty() || !describe(seen.getLast()).startsWith("note ended")) {
       seen.add(Json.MAPPER.readTree(live.next()));
     }
     assertThat(seen)
-        .extracting(TimelineApiTest::words)
+        .extracting(TimelineApiTest::describe)
         .anyMatch(words -> words.startsWith("in CONNECT v5.0 id=press-7"))
         .anyMatch(
             words -> words.startsWith("in PUBLISH q1 id=") && words.endsWith("echo (5 bytes)"))
@@ -155,7 +154,7 @@ class TimelineApiTest {
         .anyMatch(words -> words.startsWith("in DISCONNECT"));
     JsonNode publish =
         seen.stream()
-            .filter(entry -> words(entry).startsWith("in PUBLISH"))
+            .filter(entry -> describe(entry).startsWith("in PUBLISH"))
             .findFirst()
             .orElseThrow();
     assertThat(publish.get("payload").stringValue()).isEqualTo("hell");
@@ -171,7 +170,7 @@ class TimelineApiTest {
   /// packets are collected.
   @Test
   @Timeout(value = 60, unit = TimeUnit.SECONDS)
-  void a_large_message_is_one_entry_and_what_follows_is_read_right() throws Exception {
+  void a_large_message_is_one_entry_and_later_packets_are_decoded_correctly() throws Exception {
     Iterator<String> live = follow("/api/v1/clients/large/timeline/live");
     MqttSocket client = clients.open(MQTT_5);
     client.connect("large");
@@ -184,13 +183,13 @@ class TimelineApiTest {
 
     List<String> seen = new ArrayList<>();
     while (seen.isEmpty() || !seen.getLast().equals("out PINGRESP")) {
-      seen.add(words(Json.MAPPER.readTree(live.next())));
+      seen.add(describe(Json.MAPPER.readTree(live.next())));
     }
     assertThat(seen).contains("out PUBLISH q1 id=1 big (300000 bytes)").contains("in PINGREQ");
   }
 
   @Test
-  void what_became_of_a_message_is_told_step_by_step() {
+  void the_delivery_of_a_message_is_explained_step_by_step() {
     MqttSocket plain = clients.open(MQTT_5);
     plain.connect("plain");
     plain.subscribe("t/#", 0).subscribe("t/+", 1);
@@ -228,7 +227,7 @@ class TimelineApiTest {
   }
 
   @Test
-  void what_persistent_sessions_get_of_a_message_is_told_by_what_the_store_did() {
+  void delivery_to_persistent_sessions_is_explained_from_the_result_of_the_store() {
     MqttSocket persistent = clients.open(MQTT_5);
     persistent.connect("kept", io.relais.testkit.Connecting::persistent);
     persistent.subscribe("t/queued", 1).subscribe("t/now", 0);
@@ -263,7 +262,7 @@ class TimelineApiTest {
   }
 
   @Test
-  void the_rule_that_refused_a_message_is_told() {
+  void the_explanation_names_the_rule_that_refused_a_message() {
     api.put(
             "/api/v1/authorization/rules",
             json("[{'effect': 'allow', 'filter': 'a'}, {'effect': 'deny', 'filter': 'b'}]"))

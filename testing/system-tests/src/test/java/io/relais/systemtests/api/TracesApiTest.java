@@ -54,7 +54,7 @@ class TracesApiTest {
   }
 
   @Test
-  void a_client_is_recorded_however_it_is_named() {
+  void a_client_can_be_traced_by_client_id_user_name_or_address() {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Clients clients = new Clients(relais);
         Api api = Api.ready(relais)) {
@@ -94,7 +94,7 @@ class TracesApiTest {
   }
 
   @Test
-  void what_becomes_of_messages_is_recorded_for_a_topic() {
+  void a_topic_trace_records_the_delivery_of_matching_messages() {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Clients clients = new Clients(relais);
         Api api = Api.ready(relais)) {
@@ -121,7 +121,8 @@ class TracesApiTest {
   }
 
   @Test
-  void a_recording_is_private_survives_a_restart_as_finished_and_is_removed() throws Exception {
+  void a_trace_file_is_private_survives_a_restart_as_finished_and_can_be_removed()
+      throws Exception {
     String token;
     try (EmbeddedRelais relais = start();
         Clients clients = new Clients(relais);
@@ -156,7 +157,7 @@ class TracesApiTest {
   }
 
   @Test
-  void a_recording_ends_with_its_time_or_its_size() {
+  void a_trace_ends_at_its_time_limit_or_size_limit() {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Clients clients = new Clients(relais);
         Api api = Api.ready(relais)) {
@@ -181,7 +182,7 @@ class TracesApiTest {
   }
 
   @Test
-  void a_recording_that_is_stopped_keeps_what_it_has() {
+  void a_stopped_trace_keeps_its_entries() {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Clients clients = new Clients(relais);
         Api api = Api.ready(relais)) {
@@ -207,7 +208,7 @@ class TracesApiTest {
   }
 
   @Test
-  void there_is_a_bound_of_those_that_run_and_names_are_given_once() {
+  void running_traces_are_limited_and_names_are_unique() {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = Api.ready(relais)) {
       for (int i = 0; i < 5; i++) {
@@ -238,7 +239,7 @@ class TracesApiTest {
   }
 
   @Test
-  void what_is_wrong_is_said_at_its_field() {
+  void an_invalid_trace_is_rejected_and_the_error_names_the_field() {
     Map<String, String> invalidBodies =
         Map.of(
             "{'clientId': 'c'}", "name",

@@ -55,7 +55,7 @@ class UsersApiTest {
     return client.expect(Packet.Connack.class).reason();
   }
 
-  private void makeAnn(String groups) {
+  private void createAnn(String groups) {
     api.post(USERS, json("{'username': 'ann', 'password': 'anns password'" + groups + "}")).is(201);
   }
 
@@ -118,8 +118,8 @@ class UsersApiTest {
   }
 
   @Test
-  void clients_of_a_user_go_when_it_is_removed_and_stay_when_its_password_changes() {
-    makeAnn("");
+  void removing_a_user_disconnects_its_clients_but_changing_its_password_does_not() {
+    createAnn("");
     api.post(USERS, json("{'username': 'bob', 'password': 'bobs password'}")).is(201);
     MqttSocket ann = connected(MQTT_5, "ann", "anns password");
     MqttSocket older = connected(MQTT_3_1_1, "ann", "anns password");
@@ -136,7 +136,7 @@ class UsersApiTest {
   }
 
   @Test
-  void clients_of_a_user_go_when_the_password_file_has_it_no_more() throws IOException {
+  void removing_a_user_from_the_password_file_disconnects_its_clients() throws IOException {
     String ann = "ann:" + Passwords.hash("anns password") + "\n";
     String bob = "bob:" + Passwords.hash("bobs password") + "\n";
     Path file = Files.writeString(folder.resolve("users"), ann + bob);
@@ -154,8 +154,8 @@ class UsersApiTest {
   // ---- groups
 
   @Test
-  void a_change_of_groups_holds_at_once_for_clients_that_are_connected() {
-    makeAnn(", 'groups': ['night']");
+  void a_change_of_groups_applies_at_once_to_connected_clients() {
+    createAnn(", 'groups': ['night']");
     api.put(
             RULES,
             json(
@@ -186,8 +186,8 @@ class UsersApiTest {
   }
 
   @Test
-  void explain_tells_the_groups_of_a_client_that_is_connected_and_of_a_user() {
-    makeAnn(", 'groups': ['day', 'crew']");
+  void explain_shows_the_groups_of_a_connected_client_and_of_a_user() {
+    createAnn(", 'groups': ['day', 'crew']");
     api.put(RULES, json("[{'effect': 'allow', 'filter': 'a', 'group': 'crew'}]")).is(204);
     MqttSocket ann = clients.open(MQTT_5);
     ann.connect("anns", options -> options.username("ann").password("anns password"));
@@ -207,12 +207,12 @@ class UsersApiTest {
   }
 
   @Test
-  void a_change_of_one_thing_leaves_the_other_and_both_outlast_a_restart(@TempDir Path data) {
+  void password_and_groups_change_independently_and_survive_a_restart(@TempDir Path data) {
     String[] onDisk = {"store=disk", "data=" + data};
     relais.restart(onDisk);
     api = Api.ready(relais);
     String token = String.valueOf(api.token());
-    makeAnn(", 'groups': ['day']");
+    createAnn(", 'groups': ['day']");
     api.put(USERS + "/ann", json("{'password': 'another one'}")).is(204);
 
     relais.restart(onDisk);
@@ -238,8 +238,8 @@ class UsersApiTest {
         "{'group': ['a']}|group",
         "{}|password",
       })
-  void what_is_wrong_with_groups_is_said_at_their_field(String body, String field) {
-    makeAnn("");
+  void invalid_groups_are_rejected_and_the_error_names_the_field(String body, String field) {
+    createAnn("");
 
     api.put(USERS + "/ann", json(body)).isWrongAt(field);
 
@@ -249,7 +249,7 @@ class UsersApiTest {
 
   // ---- import
 
-  private Api.Answer imported(String query, String file) {
+  private Api.Answer importUsers(String query, String file) {
     return api.post(USERS + "/import?" + query, file);
   }
 
@@ -275,8 +275,8 @@ class UsersApiTest {
   }
 
   @Test
-  void a_csv_file_makes_users_and_says_of_each_other_line_why_not() {
-    makeAnn("");
+  void a_csv_import_creates_users_and_gives_a_reason_for_each_refused_line() {
+    createAnn("");
     String file =
         """
         username,password,groups
@@ -291,9 +291,9 @@ class UsersApiTest {
         dan,one value too many,a,b
         """;
 
-    Api.Answer dry = imported("format=csv&dryRun=true", file).is(200);
+    Api.Answer dry = importUsers("format=csv&dryRun=true", file).is(200);
     assertThat(connect("bob", "bobs password")).isNotEqualTo(ReasonCode.SUCCESS);
-    Api.Answer done = imported("format=csv", file).is(200);
+    Api.Answer done = importUsers("format=csv", file).is(200);
 
     assertThat(counts(dry)).isEqualTo("1 0 6");
     assertThat(dry.get("dryRun").booleanValue()).isTrue();
@@ -312,11 +312,11 @@ class UsersApiTest {
   }
 
   @Test
-  void users_that_are_there_are_replaced_when_asked_and_keep_groups_that_the_file_does_not_name() {
-    makeAnn(", 'groups': ['day']");
+  void existing_users_are_replaced_on_request_and_keep_their_groups_if_the_file_has_none() {
+    createAnn(", 'groups': ['day']");
 
     Api.Answer done =
-        imported("format=csv&replace=true", "username,password\nann,a new password\n").is(200);
+        importUsers("format=csv&replace=true", "username,password\nann,a new password\n").is(200);
 
     assertThat(counts(done)).isEqualTo("0 1 0");
     assertThat(connect("ann", "a new password")).isEqualTo(ReasonCode.SUCCESS);
@@ -324,7 +324,7 @@ class UsersApiTest {
   }
 
   @Test
-  void a_json_array_makes_users_with_passwords_or_hashes() {
+  void a_json_import_creates_users_with_passwords_or_hashes() {
     String hash =
         "$7$101$F3xSHEw7lodzapnk$AkZC9jcab42hhEhLVApMWFBMySKk8vakI47SqOiGDqGCw9hb7OlQh0J9bvFStgJXpylDQnkcwDwaUOragZZD9g==";
     String file =
@@ -339,7 +339,7 @@ class UsersApiTest {
                 + "{'username': 'eve', 'hash': 'x'}, 7, null,"
                 + "{'username': 'fay', 'passwordHash': '$1$x'}]");
 
-    Api.Answer done = imported("format=json", file).is(200);
+    Api.Answer done = importUsers("format=json", file).is(200);
 
     assertThat(counts(done)).isEqualTo("2 0 5");
     assertThat(refusals(done).get(0))
@@ -359,21 +359,21 @@ class UsersApiTest {
 
   @Test
   @Tag("servers")
-  void what_mosquitto_passwd_wrote_is_checked_as_it_is_and_becomes_argon2id_only_on_request()
+  void mosquitto_passwd_hashes_work_unchanged_and_are_rehashed_only_on_request()
       throws IOException, InterruptedException {
     Path file = folder.resolve("passwords");
     passwd("-c", "-b", "-H", "sha512", file.toString(), "ann", "anns password");
     passwd("-b", "-H", "sha512-pbkdf2", file.toString(), "bob", "bobs: é");
     Files.writeString(file, Files.readString(file) + "# a comment\ncat:plain\n");
 
-    Api.Answer done = imported("format=mosquitto", Files.readString(file)).is(200);
+    Api.Answer done = importUsers("format=mosquitto", Files.readString(file)).is(200);
 
     assertThat(counts(done)).isEqualTo("2 0 1");
     assertThat(refusals(done))
         .containsExactly(
             "4 cat hash does not begin with $argon2id$, $7$ or $6$, and is not a SCRAM verifier");
     passwd("-c", "-b", "-H", "sha512", file.toString(), "early", "its password");
-    imported("format=mosquitto", Files.readString(file)).is(200);
+    importUsers("format=mosquitto", Files.readString(file)).is(200);
     assertThat(connect("early", "its password")).isEqualTo(ReasonCode.SUCCESS);
     String generated = requireNonNull(generate("'usernames': ['sensor']").get("sensor"));
 
@@ -413,8 +413,8 @@ class UsersApiTest {
   }
 
   @Test
-  void the_operator_chooses_the_hash_of_new_passwords_and_of_those_who_log_in() {
-    makeAnn("");
+  void the_configured_hash_is_used_for_new_passwords_and_for_rehashing_at_login() {
+    createAnn("");
     assertThat(api.get(USERS + "/login-time").is(200).body())
         .contains(json("'users':1,'slowUsers':1"));
 
@@ -431,7 +431,7 @@ class UsersApiTest {
 
   @Test
   void passwords_are_generated_in_bulk_and_shown_only_once() {
-    makeAnn(", 'groups': ['crew']");
+    createAnn(", 'groups': ['crew']");
 
     Map<String, String> passwords =
         generate("'usernames': ['a', 'ann', '', null, 'a', 'generate'], 'groups': ['fleet']");
@@ -483,22 +483,22 @@ class UsersApiTest {
         "format=json|{'username': 'ann'}|body",
         "format=json|[{'username': |body",
       })
-  void a_file_that_is_none_is_refused_as_a_whole(String query, String file, String field) {
-    imported(query, json(file).replace("\\n", "\n")).isWrongAt(field);
+  void a_malformed_file_is_refused_as_a_whole(String query, String file, String field) {
+    importUsers(query, json(file).replace("\\n", "\n")).isWrongAt(field);
 
     assertThat(api.get(USERS).get("items")).isEmpty();
   }
 
   @Test
-  void an_import_is_bounded_and_for_administrators() {
+  void an_import_is_limited_in_size_and_requires_an_administrator() {
     var file = new StringBuilder("username,password\n");
     for (int i = 0; i < 1_001; i++) {
       file.append("u").append(i).append(",long enough\n");
     }
 
-    imported("format=csv", file.toString()).isWrongAt("body");
-    imported("format=mosquitto", "u:x\n".repeat(10_001)).isWrongAt("body");
-    assertThat(imported("format=mosquitto", "u".repeat(2 << 20)).status()).isEqualTo(413);
+    importUsers("format=csv", file.toString()).isWrongAt("body");
+    importUsers("format=mosquitto", "u:x\n".repeat(10_001)).isWrongAt("body");
+    assertThat(importUsers("format=mosquitto", "u".repeat(2 << 20)).status()).isEqualTo(413);
     String key =
         api.post("/api/v1/keys", json("{'name': 'k', 'role': 'operator'}")).is(201).text("key");
     api.as(key).post(USERS + "/import?format=csv", "username,password\n").is(403);

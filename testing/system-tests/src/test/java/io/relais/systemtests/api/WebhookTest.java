@@ -85,21 +85,21 @@ class WebhookTest {
     return webhook;
   }
 
-  private void happens() {
+  private void emitEvent() {
     byte[] event = "{\"clientId\":\"c\"}".getBytes(StandardCharsets.UTF_8);
     taps.getLast().offer(Message.of("$events/client/connected", event, 0, false));
   }
 
   @Test
-  void a_service_whose_authority_is_trusted_is_told_and_no_other() throws Exception {
+  void events_are_sent_only_to_a_service_whose_ca_is_trusted() throws Exception {
     Path ca = files.authority();
     Webhook untrusting = webhook(null);
-    happens();
+    emitEvent();
     await().until(() -> untrusting.state().droppedFailed() == 1);
     assertThat(bodies).isEmpty();
 
     Webhook trusting = webhook(ca);
-    happens();
+    emitEvent();
 
     assertThat(bodies.poll(10, TimeUnit.SECONDS))
         .isEqualTo("[{\"event\":\"client.connected\",\"clientId\":\"c\"}]");
@@ -108,7 +108,7 @@ class WebhookTest {
   }
 
   @Test
-  void a_file_without_authorities_is_said_so_at_the_start() throws IOException {
+  void a_ca_file_without_certificates_fails_at_startup() throws IOException {
     Path empty = Files.writeString(folder.resolve("empty.pem"), "");
 
     assertThatThrownBy(() -> webhook(empty))

@@ -31,15 +31,15 @@ import tools.jackson.databind.JsonNode;
 /// Tests webhooks against a fake HTTP service that does not always accept the events.
 class WebhooksTest {
   /// Decides the status of the service's response to each request. Requests are numbered from 1.
-  private interface Manner {
+  private interface StatusPolicy {
     int status(int number) throws InterruptedException;
   }
 
-  @AutoClose private final FakeHttpServer service = new FakeHttpServer().on("/hook", this::answer);
-  private final CountDownLatch over = new CountDownLatch(1);
+  @AutoClose private final FakeHttpServer service = new FakeHttpServer().on("/hook", this::respond);
+  private final CountDownLatch testFinished = new CountDownLatch(1);
   private final AtomicInteger requests = new AtomicInteger();
-  private final List<JsonNode> taken = new CopyOnWriteArrayList<>();
-  private volatile Manner manner = number -> 204;
+  private final List<JsonNode> accepted = new CopyOnWriteArrayList<>();
+  private volatile StatusPolicy statusPolicy = number -> 204;
 
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
   private final Clients clients = relais.clients();
@@ -47,17 +47,17 @@ class WebhooksTest {
 
   @TempDir private Path folder;
 
-  private Response answer(Request request) throws InterruptedException {
-    int status = manner.status(requests.incrementAndGet());
+  private Response respond(Request request) throws InterruptedException {
+    int status = statusPolicy.status(requests.incrementAndGet());
     if (status < 300) {
-      Json.MAPPER.readTree(request.body()).forEach(taken::add);
+      Json.MAPPER.readTree(request.body()).forEach(accepted::add);
     }
     return new Response(status);
   }
 
   @AfterEach
   void close() {
-    over.countDown();
+    testFinished.countDown();
   }
 
   private void hook(String... settings) {
@@ -84,11 +84,11 @@ class WebhooksTest {
   }
 
   private List<String> events() {
-    return taken.stream().map(event -> event.get("event").stringValue()).toList();
+    return accepted.stream().map(event -> event.get("event").stringValue()).toList();
   }
 
   @Test
-  void a_client_and_what_it_does_not_get_is_told_with_secrets_from_files() throws IOException {
+  void client_and_drop_events_are_sent_with_a_secret_header_from_a_file() throws IOException {
     Path secret = Files.writeString(folder.resolve("token"), "Bearer abc\n");
     hook(
         "events=client.connected, client.disconnected, client.subscribed, client.unsubscribed,"
@@ -102,7 +102,7 @@ class WebhooksTest {
     client.unsubscribe("a/#");
     client.disconnect();
 
-    await().until(() -> taken.size() == 5);
+    await().until(() -> accepted.size() == 5);
     assertThat(events())
         .containsExactlyInAnyOrder(
             "client.connected",
@@ -110,7 +110,7 @@ class WebhooksTest {
             "message.dropped",
             "client.unsubscribed",
             "client.disconnected");
-    assertThat(taken)
+    assertThat(accepted)
         .allSatisfy(event -> assertThat(event.get("clientId").stringValue()).isEqualTo("press-7"));
     assertThat(service.requests())
         .map(request -> request.header("Authorization"))
@@ -122,7 +122,7 @@ class WebhooksTest {
   }
 
   @Test
-  void messages_are_told_once_each_in_batches_with_payloads_as_text_or_base64() {
+  void messages_are_sent_once_each_in_batches_with_payloads_as_text_or_base64() {
     hook("events=message.published", "topics=a/#, +/b", "batch-events=10");
     MqttSocket client = clients.open(MQTT_5);
     client.connect("p");
@@ -136,21 +136,21 @@ class WebhooksTest {
             Api.json("{'topic': 'a', 'payload': '/w==', 'encoding': 'base64', 'retain': true}"))
         .is(200);
 
-    await().until(() -> taken.size() == 26);
-    assertThat(taken.getFirst().get("payload").stringValue()).isEqualTo("größer 0");
-    assertThat(taken.getFirst().get("encoding").stringValue()).isEqualTo("text");
-    assertThat(taken.getFirst().get("clientId").stringValue()).isEqualTo("p");
-    assertThat(taken.getLast().get("payload").stringValue()).isEqualTo("/w==");
-    assertThat(taken.getLast().get("encoding").stringValue()).isEqualTo("base64");
+    await().until(() -> accepted.size() == 26);
+    assertThat(accepted.getFirst().get("payload").stringValue()).isEqualTo("größer 0");
+    assertThat(accepted.getFirst().get("encoding").stringValue()).isEqualTo("text");
+    assertThat(accepted.getFirst().get("clientId").stringValue()).isEqualTo("p");
+    assertThat(accepted.getLast().get("payload").stringValue()).isEqualTo("/w==");
+    assertThat(accepted.getLast().get("encoding").stringValue()).isEqualTo("base64");
     assertThat(requests.get()).isBetween(3, 26);
     await().until(() -> count("queuedEvents") == 0);
   }
 
   @Test
-  void a_service_that_hangs_slows_nobody_and_costs_no_more_than_the_queue() {
-    manner =
+  void a_hanging_service_slows_no_client_and_the_queue_stays_bounded() {
+    statusPolicy =
         number -> {
-          over.await();
+          testFinished.await();
           return 204;
         };
     hook("events=message.published", "topics=#", "queue-events=100", "timeout=1m");
@@ -172,11 +172,11 @@ class WebhooksTest {
   }
 
   @Test
-  void a_service_that_does_not_answer_in_time_is_asked_again() {
-    manner =
+  void a_request_that_times_out_is_retried() {
+    statusPolicy =
         number -> {
           if (number == 1) {
-            over.await();
+            testFinished.await();
           }
           return 204;
         };

@@ -51,7 +51,7 @@ class ConventionsTest {
   private static final Pattern CLASS_NAME = Pattern.compile("io/relais/[\\w/$]+");
 
   @Test
-  void type_names_have_no_words_that_say_nothing() {
+  void type_names_contain_no_meaningless_words() {
     var rule =
         classes()
             .should()
@@ -187,7 +187,7 @@ class ConventionsTest {
   }
 
   @Test
-  void only_commands_use_the_standard_streams() {
+  void only_the_cli_uses_the_standard_streams() {
     var rule =
         noClasses()
             .that()
@@ -198,7 +198,7 @@ class ConventionsTest {
   }
 
   @Test
-  void only_the_command_ends_the_process() {
+  void only_the_cli_exits_the_process() {
     var rule =
         noClasses()
             .that()

@@ -205,7 +205,7 @@ class DocumentsTest {
   /// quote the standards.
   @ParameterizedTest
   @MethodSource("documents")
-  void no_page_keeps_a_diary(Path document) throws IOException {
+  void no_page_contains_dates_or_project_history(Path document) throws IOException {
     String prose =
         SPAN.matcher(FENCE.matcher(read(document)).replaceAll(""))
             .replaceAll("")
@@ -215,7 +215,7 @@ class DocumentsTest {
   }
 
   @Test
-  void pages_that_messages_and_comments_name_exist() throws IOException {
+  void pages_mentioned_in_messages_and_comments_exist() throws IOException {
     String found =
         Commands.run(
             "grep",

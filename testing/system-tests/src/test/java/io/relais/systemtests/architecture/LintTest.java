@@ -34,7 +34,7 @@ class LintTest {
   private static final Pattern TYPESCRIPT = Pattern.compile(".*\\.([cm]?ts|tsx)");
   private static final Pattern SHELL = Pattern.compile(".*\\.(sh|bash)");
   private static final Pattern SHEBANG = Pattern.compile("\\A#!.*\\b(ba|da)?sh\\b");
-  private static final Set<String> NO_SOURCES = Set.of(".git", "target", "node_modules");
+  private static final Set<String> SKIPPED_FOLDERS = Set.of(".git", "target", "node_modules");
   private static final String GENERATED = "admin/dashboard/src/api/types.ts";
   private static final String EXEMPT = "exempt.txt";
   private static final String EXEMPT_FROM_PRETTIER = "exempt-from-prettier.txt";
@@ -150,7 +150,7 @@ class LintTest {
         new SimpleFileVisitor<>() {
           @Override
           public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
-            return !folder.equals(root) && NO_SOURCES.contains(folder.getFileName().toString())
+            return !folder.equals(root) && SKIPPED_FOLDERS.contains(folder.getFileName().toString())
                 ? FileVisitResult.SKIP_SUBTREE
                 : FileVisitResult.CONTINUE;
           }

@@ -111,7 +111,7 @@ class ModulesTest {
   }
 
   @Test
-  void each_class_belongs_to_a_module_that_has_a_direction() {
+  void each_class_belongs_to_a_module_with_declared_dependencies() {
     var found = new TreeSet<String>();
 
     for (JavaClass type : Product.CLASSES) {
@@ -123,7 +123,7 @@ class ModulesTest {
 
   @ParameterizedTest
   @MethodSource("modules")
-  void a_module_knows_only_those_below_it(String module) {
+  void a_module_depends_only_on_the_modules_below_it(String module) {
     List<String> known = new ArrayList<>(MAY_USE.get(module));
     known.add(module);
     String[] packages =
@@ -143,7 +143,7 @@ class ModulesTest {
   }
 
   @Test
-  void the_kernel_knows_no_plugin_and_none_of_their_libraries() {
+  void the_kernel_depends_on_no_plugin_and_no_plugin_library() {
     var rule =
         noClasses()
             .that()
@@ -202,7 +202,7 @@ class ModulesTest {
   }
 
   @Test
-  void no_module_of_the_kernel_needs_one_of_another_folder() throws IOException {
+  void kernel_modules_depend_only_on_other_kernel_modules() throws IOException {
     Pattern artifact = Pattern.compile("<artifactId>relais-([\\w-]+)<");
     try (Stream<Path> modules = Files.list(Product.ROOT.resolve("core"))) {
       for (Path pom :
@@ -227,7 +227,7 @@ class ModulesTest {
   }
 
   @Test
-  void no_plugin_knows_another() {
+  void no_plugin_depends_on_another() {
     slices()
         .matching("io.relais.plugins.(*)..")
         .should()
@@ -236,7 +236,7 @@ class ModulesTest {
   }
 
   @Test
-  void only_the_broker_and_the_command_know_netty() {
+  void only_the_broker_and_the_cli_depend_on_netty() {
     var rule =
         noClasses()
             .that()
@@ -249,7 +249,7 @@ class ModulesTest {
   }
 
   @Test
-  void only_the_server_and_the_command_change_the_jvm() {
+  void only_the_server_and_the_cli_change_global_jvm_state() {
     var rule =
         noClasses()
             .that()
@@ -283,7 +283,7 @@ class ModulesTest {
   }
 
   @Test
-  void only_the_cluster_module_knows_the_state() {
+  void only_the_cluster_module_accesses_the_state() {
     String store = State.class.getName();
 
     var rule =
@@ -313,7 +313,7 @@ class ModulesTest {
   }
 
   @Test
-  void the_state_and_what_orders_its_changes_know_nothing_of_sockets() {
+  void the_state_and_command_ordering_do_not_depend_on_networking() {
     var rule =
         noClasses()
             .that()
@@ -330,7 +330,7 @@ class ModulesTest {
   }
 
   @Test
-  void the_applier_has_no_clock_and_no_chance() {
+  void the_applier_uses_no_clock_and_no_randomness() {
     var rule =
         noClasses()
             .that()

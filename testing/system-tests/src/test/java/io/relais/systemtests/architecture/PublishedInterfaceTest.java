@@ -28,8 +28,8 @@ class PublishedInterfaceTest {
   @ParameterizedTest
   @ValueSource(
       classes = {HttpSinkSettings.class, InfluxSinkSettings.class, KafkaSinkSettings.class})
-  void a_sink_and_all_that_it_uses_in_its_plugin_know_only_the_published_interface(
-      Class<?> settings) throws IOException {
+  void a_sink_and_its_helper_classes_use_only_the_published_interface(Class<?> settings)
+      throws IOException {
     String plugin = settings.getPackageName() + ".";
     Set<String> used = new TreeSet<>();
     collect(settings.getName(), plugin, used);

@@ -22,13 +22,13 @@ class SystemClockTest {
           "java\\.lang\\.System\\.(nanoTime|currentTimeMillis).*|java\\.time\\.\\w+\\.(now\\((java.time.ZoneId)?\\)|system(UTC|DefaultZone)?\\(.*)|java\\.util\\.Date\\.<init>\\(\\)");
 
   @Test
-  void no_further_class_reads_the_clock_of_the_system() throws IOException {
+  void only_the_listed_classes_read_the_system_clock() throws IOException {
     assertThat(usersOf(READING.asMatchPredicate()))
         .containsExactlyInAnyOrderElementsOf(listed("reads.txt"));
   }
 
   @Test
-  void no_further_class_chooses_it() throws IOException {
+  void only_the_listed_classes_use_the_system_clock_constant() throws IOException {
     assertThat(usersOf("io.relais.runtime.Clock.SYSTEM"::equals))
         .containsExactlyInAnyOrderElementsOf(listed("wires.txt"));
   }

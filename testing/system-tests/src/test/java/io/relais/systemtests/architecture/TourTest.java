@@ -40,7 +40,7 @@ class TourTest {
 
   private final Map<String, ServerProcess> running = new LinkedHashMap<>();
   private final Map<String, String> printed = new LinkedHashMap<>();
-  private final Map<String, String> typed =
+  private final Map<String, String> environment =
       new HashMap<>(Map.of("RELAIS_PASSWORD", "public", "RELAIS_NEW_PASSWORD", PASSWORD));
 
   @TempDir private Path folder;
@@ -107,7 +107,7 @@ class TourTest {
     if (!command.contains("Ctrl-C")) {
       printed.put(command, finish(command));
       if (command.startsWith("./relais ctl password")) {
-        typed.put("RELAIS_PASSWORD", PASSWORD);
+        environment.put("RELAIS_PASSWORD", PASSWORD);
       }
       return;
     }
@@ -140,7 +140,8 @@ class TourTest {
   }
 
   private ServerProcess start(String script) {
-    return ServerProcess.start(script, List.of("sh", "-c", script), folder, typed, _ -> false);
+    return ServerProcess.start(
+        script, List.of("sh", "-c", script), folder, environment, _ -> false);
   }
 
   private void awaitOutput(String beginning, String words) {

@@ -59,7 +59,7 @@ class BenchTest {
   }
 
   @Test
-  void of_a_fan_in_each_subscriber_gets_all() {
+  void each_subscriber_of_a_fan_in_gets_all_messages() {
     Benched result = bench("fan-in --publishers 20 --subscribers 2 --rate 200 --duration 1s -q 1");
 
     result.isClean().has("sent", 200).has("acknowledged", 200).has("expected", 400);
@@ -90,7 +90,7 @@ class BenchTest {
   }
 
   @Test
-  void publishers_alone_count_what_was_acknowledged() {
+  void a_publish_only_run_counts_acknowledged_messages() {
     long before = relais.count(Counter.PUBLISH_RECEIVED);
 
     Benched result = bench("pub --clients 4 --rate 200 --duration 1s -q 2 -V 5");
@@ -100,7 +100,7 @@ class BenchTest {
   }
 
   @Test
-  void subscribers_alone_hear_a_publisher_elsewhere() {
+  void a_subscribe_only_run_receives_messages_from_another_run() {
     long before = relais.count(Counter.SUBSCRIPTIONS_MADE);
     var subscriberRun =
         CompletableFuture.supplyAsync(
@@ -123,7 +123,7 @@ class BenchTest {
   }
 
   @Test
-  void logins_come_and_go() {
+  void the_login_scenario_connects_and_disconnects() {
     Benched result = bench("login -u someone -P secret --rate 100 --duration 1s");
 
     result.isClean().has("scheduled", 100).has("connects", 100).has("connectionsOpened", 100);
@@ -131,20 +131,20 @@ class BenchTest {
   }
 
   @Test
-  void logins_that_are_refused_are_errors_by_reason() {
+  void refused_logins_are_reported_as_errors_by_reason() {
     try (EmbeddedRelais strict = EmbeddedRelais.start("listeners.0.allow-anonymous=false")) {
       Benched result =
           Benched.run(
               strict.tcp(), "login -u someone -P wrong --rate 50 --duration 1s".split(" ", -1));
 
-      result.endsWith(1).has("connects", 0).has("connectionsFailed", 50);
+      result.exitsWith(1).has("connects", 0).has("connectionsFailed", 50);
       assertThat(result.field("errors").get("the server refused: NOT_AUTHORIZED")).isNotNull();
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"311", "5"})
-  void sessions_that_were_away_get_all_of_it(String version) {
+  void offline_sessions_get_all_messages_after_reconnecting(String version) {
     Benched result = bench("offline --clients 4 --rate 200 --duration 1s -V " + version);
 
     result.isClean().has("qos", 1).has("sent", 200).has("acknowledged", 200);
@@ -154,14 +154,14 @@ class BenchTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"311", "5"})
-  void each_new_connection_takes_its_id_over(String version) {
+  void each_new_connection_takes_over_its_client_id(String version) {
     Benched result = bench("takeover --clients 5 --rate 100 --duration 1s -V " + version);
 
     result.isClean().has("connects", 100).has("connectionsTakenOver", 95);
   }
 
   @Test
-  void over_websocket_it_is_the_same() {
+  void a_run_works_over_websocket() {
     Benched result =
         Benched.run(
             relais.webSocket(),
@@ -171,7 +171,7 @@ class BenchTest {
   }
 
   @Test
-  void over_tls_it_is_the_same_and_the_certificate_is_checked(@TempDir Path folder) {
+  void a_run_works_over_tls_and_verifies_the_certificate(@TempDir Path folder) {
     Certificates certificates = Certificates.make(folder);
     String listener = "listeners.1.";
     try (EmbeddedRelais secure =
@@ -187,12 +187,12 @@ class BenchTest {
           Benched.run(secure.listener(1), "connect --tls --clients 1 --duration 1s".split(" ", -1));
 
       result.isClean().has("received", 100);
-      distrusting.endsWith(1).has("connectionsFailed", 1);
+      distrusting.exitsWith(1).has("connectionsFailed", 1);
     }
   }
 
   @Test
-  void a_server_that_is_not_there_fails_the_run() throws IOException {
+  void an_unreachable_server_fails_the_run() throws IOException {
     InetSocketAddress closedAddress;
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       closedAddress =
@@ -201,7 +201,7 @@ class BenchTest {
 
     Benched result = Benched.run(closedAddress, "p2p", "--clients", "2", "--duration", "1s");
 
-    result.endsWith(1).has("connectionsFailed", 4).has("sent", 0).has("received", 0);
+    result.exitsWith(1).has("connectionsFailed", 4).has("sent", 0).has("received", 0);
     assertThat(result.field("errors").toString()).contains("connecting failed: ");
   }
 

@@ -32,7 +32,7 @@ record Benched(int code, JsonNode report) {
     return new Benched(code, JsonMapper.builder().build().readTree(out.toString()));
   }
 
-  Benched endsWith(int expected) {
+  Benched exitsWith(int expected) {
     assertThat(code).as("exit code of %s", report).isEqualTo(expected);
     return this;
   }
@@ -63,6 +63,6 @@ record Benched(int code, JsonNode report) {
       has(name, 0);
     }
     assertThat(field("errors")).as("errors of %s", report).isEmpty();
-    return endsWith(0);
+    return exitsWith(0);
   }
 }

@@ -32,7 +32,7 @@ final class UnreliableServer implements AutoCloseable {
   private final ServerSocket server;
   private final Set<Socket> open = new HashSet<>();
   private final List<Socket> subscribers = new ArrayList<>();
-  private final List<Packet.Publish> kept = new ArrayList<>();
+  private final List<Packet.Publish> heldBack = new ArrayList<>();
   private int passed;
   private int packetId;
 
@@ -113,7 +113,7 @@ final class UnreliableServer implements AutoCloseable {
                   new Packet.Pubrec(publish.packetId(), ReasonCode.SUCCESS, Properties.NONE));
           default -> {}
         }
-        pass(publish);
+        forward(publish);
       }
       case Packet.Pubrel(int id, _, _) ->
           send(socket, new Packet.Pubcomp(id, ReasonCode.SUCCESS, Properties.NONE));
@@ -123,17 +123,17 @@ final class UnreliableServer implements AutoCloseable {
     }
   }
 
-  private void pass(Packet.Publish publish) throws IOException {
+  private void forward(Packet.Publish publish) throws IOException {
     switch (++passed % 10) {
       case 4 -> {}
       case 7 -> {
         toAll(publish);
         toAll(publish);
       }
-      case 9 -> kept.add(publish);
+      case 9 -> heldBack.add(publish);
       case 0 -> {
         toAll(publish);
-        toAll(kept.removeFirst());
+        toAll(heldBack.removeFirst());
       }
       default -> toAll(publish);
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WrongServerTest {
   @ParameterizedTest
   @CsvSource({"0, 0", "1, 1", "2, 1"})
-  void what_is_dropped_doubled_and_disordered_is_reported(int qos, int code) throws IOException {
+  void lost_duplicated_and_reordered_messages_are_reported(int qos, int code) throws IOException {
     try (UnreliableServer server = new UnreliableServer()) {
       Benched result =
           Benched.run(
@@ -21,19 +21,19 @@ class WrongServerTest {
               ("fan-out --subscribers 3 --rate 100 --duration 1s -q " + qos).split(" ", -1));
 
       // Each fault hits 10 of the 100 messages, for each of the 3 subscribers.
-      result.endsWith(code).has("sent", 100).has("expected", 300).has("received", 270);
+      result.exitsWith(code).has("sent", 100).has("expected", 300).has("received", 270);
       result.has("lost", 30).has("duplicates", 30).has("reordered", 30).has("foreign", 0);
     }
   }
 
   @Test
-  void what_comes_to_the_wrong_subscriber_is_foreign() throws IOException {
+  void messages_sent_to_the_wrong_subscriber_are_reported_as_foreign() throws IOException {
     try (UnreliableServer server = new UnreliableServer()) {
       Benched result =
           Benched.run(
               server.address(), "p2p --clients 2 --rate 40 --duration 1s -q 1".split(" ", -1));
 
-      result.endsWith(1).has("sent", 40).has("expected", 40);
+      result.exitsWith(1).has("sent", 40).has("expected", 40);
       assertThat(result.field("foreign").longValue()).isEqualTo(40);
       assertThat(result.field("lost").longValue() + result.field("received").longValue())
           .isEqualTo(40);

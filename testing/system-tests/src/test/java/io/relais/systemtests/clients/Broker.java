@@ -66,7 +66,7 @@ final class Broker implements BrokerUnderTest {
     List<String> command = List.of("mosquitto", "-c", file.toString());
     return new Broker(
         listeners,
-        () -> ServerProcess.start("mosquitto", command, directory, MosquittoProcess::saysReady));
+        () -> ServerProcess.start("mosquitto", command, directory, MosquittoProcess::isReadyLine));
   }
 
   /// Options for a new client of this broker.

@@ -35,7 +35,7 @@ class DamagedCertificateTest {
   }
 
   @Test
-  void the_commands_name_the_file() throws IOException {
+  void cli_errors_name_the_damaged_file() throws IOException {
     try (var relais = new WarmProgram(folder, Map.of("RELAIS_PASSWORD", "x"), null)) {
       for (String command :
           List.of(
@@ -50,7 +50,7 @@ class DamagedCertificateTest {
   }
 
   @Test
-  void a_sink_names_the_file() {
+  void a_sink_error_names_the_damaged_file() {
     try (var relais =
         EmbeddedRelais.start(
             "telemetry.sinks.db.type=influxdb",

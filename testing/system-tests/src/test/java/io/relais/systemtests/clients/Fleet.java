@@ -45,7 +45,7 @@ final class Fleet implements AutoCloseable {
       clients.put(options, client);
       client.subscribe(topic, 1);
       return client;
-    } catch (AssertionError | Refused e) {
+    } catch (AssertionError | ConnectRefusedException e) {
       throw new AssertionError(options.setup() + " could not join: " + e.getMessage(), e);
     }
   }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("clients")
 class MosquittoProgramsTest {
   @EachVersion
-  void a_request_gets_its_answer(ProtocolVersion version, Clients clients) throws Exception {
+  void a_request_gets_its_response(ProtocolVersion version, Clients clients) throws Exception {
     String topic = clients.topic();
     String responseTopic = clients.topic();
     MqttSocket responder = clients.connected(version).timeout(Duration.ofSeconds(10));
@@ -62,7 +62,7 @@ class MosquittoProgramsTest {
   /// On SIGTERM, `mosquitto_sub` sends DISCONNECT. In MQTT 5, the reason code is 0x04, which asks
   /// the broker to publish the will.
   @EachVersion
-  void a_stopped_subscriber_leaves_its_will_only_in_mqtt_5(
+  void a_stopped_subscriber_triggers_its_will_only_in_mqtt_5(
       ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket publisher = clients.connected(version);

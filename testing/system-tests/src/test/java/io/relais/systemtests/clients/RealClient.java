@@ -30,7 +30,7 @@ final class RealClient implements AutoCloseable {
     Integer refusalCode = events.refusalCode();
     client.close();
     if (refusalCode != null) {
-      throw new Refused(refusalCode);
+      throw new ConnectRefusedException(refusalCode);
     }
     throw client.stalled("no CONNACK");
   }

@@ -81,7 +81,7 @@ class RealClientsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("setups")
-  void what_is_published_arrives_byte_for_byte(Setup setup) {
+  void payloads_arrive_byte_for_byte(Setup setup) {
     byte[] everyByte = new byte[256];
     for (int i = 0; i < everyByte.length; i++) {
       everyByte[i] = (byte) i;
@@ -109,7 +109,7 @@ class RealClientsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("setups")
-  void a_retained_message_arrives_at_who_subscribes_later_until_it_is_cleared(Setup setup) {
+  void a_retained_message_reaches_later_subscribers_until_it_is_cleared(Setup setup) {
     String topic = uniqueName() + "/retained";
     try (RealClient publisher = connect(setup)) {
       publisher.publish(topic, 1, true, List.of("kept".getBytes(UTF_8)));
@@ -132,7 +132,7 @@ class RealClientsTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("setups")
-  void a_will_arrives_after_an_abrupt_end_and_not_after_an_orderly_one(Setup setup) {
+  void a_will_arrives_after_a_lost_connection_but_not_after_a_clean_disconnect(Setup setup) {
     String topic = uniqueName() + "/will";
     try (RealClient watcher = connect(setup)) {
       watcher.subscribe(topic, 1);
@@ -195,9 +195,9 @@ class RealClientsTest {
     ConnectOptions wrong = broker.options(setup).withLogin(USERNAME, "wrong");
     ConnectOptions right = broker.options(setup).withLogin(USERNAME, PASSWORD);
 
-    Refused refused =
+    ConnectRefusedException refused =
         catchThrowableOfType(
-            Refused.class,
+            ConnectRefusedException.class,
             () -> {
               try (RealClient client = RealClient.connect(wrong)) {
                 client.publish(uniqueName(), 0, bytes("let me in"));

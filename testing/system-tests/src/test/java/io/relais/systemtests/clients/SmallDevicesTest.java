@@ -42,7 +42,7 @@ class SmallDevicesTest {
   @ParameterizedTest
   @CsvSource({"false, 1, ''", "true, 1, ''", "true, 2, ''", "true, 1, $share/g/"})
   @Tag("faults")
-  void a_message_that_is_never_acknowledged_holds_up_no_other(
+  void a_message_that_is_never_acknowledged_does_not_block_later_messages(
       boolean persistent, int qos, String prefix) {
     MqttSocket device = clients.open(MQTT_3_1_1);
     device.connect(id, options -> persistent ? options.persistent() : options);
@@ -97,7 +97,7 @@ class SmallDevicesTest {
   }
 
   @Test
-  void a_device_that_stalls_is_sent_no_more() throws IOException {
+  void a_stalled_device_is_sent_no_further_messages() throws IOException {
     Socket modem = relais.closing(new Socket());
     modem.setReceiveBufferSize(2 << 10);
     modem.connect(relais.tcp());
@@ -133,7 +133,8 @@ class SmallDevicesTest {
   @ParameterizedTest
   @CsvSource({"64800, false", "0, true"})
   @Tag("servers")
-  void the_system_probes_only_a_client_without_a_keep_alive(int keepAlive, boolean isProbed) {
+  void tcp_keepalive_is_enabled_only_for_a_client_without_an_mqtt_keep_alive(
+      int keepAlive, boolean isProbed) {
     clients.open(MQTT_3_1_1).connect(id, options -> options.keepAlive(keepAlive));
     var from =
         (InetSocketAddress)

@@ -37,11 +37,11 @@ class AdministrationTest {
   private static final MemoryLog LOG = new MemoryLog(Long.getLong("relais.seed", 1));
   private static final MemoryBus BUS = new MemoryBus(Set.of("n1", "n2", "n3"));
   private static List<EmbeddedRelais> nodes = List.of();
-  private static Api here;
-  private static Api there;
+  private static Api firstApi;
+  private static Api lastApi;
 
-  private final Clients clientsHere = new Clients(nodes.getFirst());
-  private final Clients clientsThere = new Clients(nodes.getLast());
+  private final Clients firstNodeClients = new Clients(nodes.getFirst());
+  private final Clients lastNodeClients = new Clients(nodes.getLast());
 
   /// Starts all nodes at the same time, so that none of them finds an existing account.
   @BeforeAll
@@ -59,11 +59,11 @@ class AdministrationTest {
             .toList();
     assertThat(passwords).as("first passwords").hasSize(1);
     String password = passwords.getFirst();
-    here =
+    firstApi =
         Api.ready(
             nodes.getFirst(),
             password.startsWith("/") ? Files.readString(Path.of(password)).strip() : password);
-    there = here.on(nodes.getLast());
+    lastApi = firstApi.on(nodes.getLast());
   }
 
   private static EmbeddedRelais start(String name, String setting) {
@@ -78,49 +78,51 @@ class AdministrationTest {
 
   @AfterEach
   void close() {
-    clientsHere.close();
-    clientsThere.close();
+    firstNodeClients.close();
+    lastNodeClients.close();
   }
 
   @Test
   void each_node_knows_the_clients_of_all() {
-    String id = clientsThere.id();
-    MqttSocket client = clientsThere.open(MQTT_5);
+    String id = lastNodeClients.id();
+    MqttSocket client = lastNodeClients.open(MQTT_5);
     client.connect(id, options -> options.username("ann"));
     client.subscribe("from/" + id, 0);
-    clientsHere.open(MQTT_5).connect(id + "-here");
+    firstNodeClients.open(MQTT_5).connect(id + "-here");
 
-    for (Api node : List.of(here, there)) {
-      JsonNode listed = node.whole("/api/v1/clients?filter=" + id).get("items");
+    for (Api node : List.of(firstApi, lastApi)) {
+      JsonNode listed = node.getFromAllNodes("/api/v1/clients?filter=" + id).get("items");
       assertThat(listed).hasSize(2);
       assertThat(listed.get(0).get("node").stringValue()).isEqualTo("n3");
       assertThat(listed.get(0).get("address").stringValue()).startsWith("127.0.0.1:");
       assertThat(listed.get(1).get("node").stringValue()).isEqualTo("n1");
       assertThat(node.get("/api/v1/clients/" + id).text("protocol")).isEqualTo("5.0");
-      assertThat(node.whole("/api/v1/subscriptions?clientId=" + id).get("items")).hasSize(1);
+      assertThat(node.getFromAllNodes("/api/v1/subscriptions?clientId=" + id).get("items"))
+          .hasSize(1);
     }
-    assertThat(here.get("/api/v1/clients?node=n3&filter=" + id).get("items")).hasSize(1);
+    assertThat(firstApi.get("/api/v1/clients?node=n3&filter=" + id).get("items")).hasSize(1);
 
-    here.delete("/api/v1/clients/" + id).is(204);
+    firstApi.delete("/api/v1/clients/" + id).is(204);
 
     client.expectRefused(ReasonCode.ADMINISTRATIVE_ACTION);
   }
 
   @Test
   void a_ban_disconnects_the_client_wherever_it_is_until_it_is_removed() {
-    MqttSocket client = clientsThere.open(MQTT_5);
-    String id = clientsThere.id();
+    MqttSocket client = lastNodeClients.open(MQTT_5);
+    String id = lastNodeClients.id();
     client.connect(id);
 
     String ban =
-        here.post("/api/v1/bans", json("{'kind': 'client', 'value': '%s'}".formatted(id)))
+        firstApi
+            .post("/api/v1/bans", json("{'kind': 'client', 'value': '%s'}".formatted(id)))
             .is(201)
             .text("id");
 
     client.expectRefused(ReasonCode.ADMINISTRATIVE_ACTION);
     assertThat(ban).endsWith("-n1");
-    there.delete("/api/v1/bans/" + ban).is(204);
-    await().until(() -> connect(clientsHere, id) == ReasonCode.SUCCESS);
+    lastApi.delete("/api/v1/bans/" + ban).is(204);
+    await().until(() -> connect(firstNodeClients, id) == ReasonCode.SUCCESS);
   }
 
   private static ReasonCode connect(Clients clients, String id) {
@@ -131,72 +133,73 @@ class AdministrationTest {
 
   @Test
   void clients_of_a_removed_user_are_disconnected_wherever_they_are() {
-    here.post("/api/v1/users", json("{'username': 'ann', 'password': 'a password'}")).is(201);
-    MqttSocket client = clientsThere.open(MQTT_5);
+    firstApi.post("/api/v1/users", json("{'username': 'ann', 'password': 'a password'}")).is(201);
+    MqttSocket client = lastNodeClients.open(MQTT_5);
     await().until(() -> nodes.getLast().administration().store().users().groups("ann") != null);
-    client.connect(clientsThere.id(), options -> options.username("ann").password("a password"));
+    client.connect(lastNodeClients.id(), options -> options.username("ann").password("a password"));
 
-    here.delete("/api/v1/users/ann").is(204);
+    firstApi.delete("/api/v1/users/ann").is(204);
 
     client.expectRefused(ReasonCode.NOT_AUTHORIZED);
   }
 
   @Test
-  void rules_rewriting_and_counted_topics_are_the_same_on_all_nodes() {
+  void access_rules_rewrite_rules_and_topic_metrics_are_the_same_on_all_nodes() {
     String rules = "[{'effect': 'allow', 'action': 'all', 'filter': '#'}]";
     String rewrite =
         "[{'action': 'all', 'sourceTopic': 'old/#', 'regex': '^old/(.*)$', 'destination': 'new/$1'}]";
 
-    here.put("/api/v1/authorization/rules", json(rules)).is(204);
-    here.put("/api/v1/rewrite", json(rewrite)).is(204);
-    here.post("/api/v1/topic-metrics", json("{'filter': 'new/#'}")).is(201);
+    firstApi.put("/api/v1/authorization/rules", json(rules)).is(204);
+    firstApi.put("/api/v1/rewrite", json(rewrite)).is(204);
+    firstApi.post("/api/v1/topic-metrics", json("{'filter': 'new/#'}")).is(201);
 
-    await().until(() -> there.get("/api/v1/authorization/rules").content().size() == 1);
-    await().until(() -> there.get("/api/v1/rewrite").content().size() == 1);
-    await().until(() -> there.get("/api/v1/topic-metrics").get("items").size() == 1);
-    there.put("/api/v1/rewrite", "[]").is(204);
-    there.delete("/api/v1/topic-metrics/new%2F%23").is(204);
-    await().until(() -> here.get("/api/v1/rewrite").content().isEmpty());
-    await().until(() -> here.get("/api/v1/topic-metrics").get("items").isEmpty());
+    await().until(() -> lastApi.get("/api/v1/authorization/rules").content().size() == 1);
+    await().until(() -> lastApi.get("/api/v1/rewrite").content().size() == 1);
+    await().until(() -> lastApi.get("/api/v1/topic-metrics").get("items").size() == 1);
+    lastApi.put("/api/v1/rewrite", "[]").is(204);
+    lastApi.delete("/api/v1/topic-metrics/new%2F%23").is(204);
+    await().until(() -> firstApi.get("/api/v1/rewrite").content().isEmpty());
+    await().until(() -> firstApi.get("/api/v1/topic-metrics").get("items").isEmpty());
   }
 
   @Test
-  void the_api_sets_what_concerns_all_nodes_on_all_and_nothing_else() {
-    here.send("PATCH", "/api/v1/configuration", json("{'changes': {'limits.keep-alive': '77s'}}"))
+  void the_api_applies_cluster_settings_to_all_nodes_and_refuses_per_node_settings() {
+    firstApi
+        .send("PATCH", "/api/v1/configuration", json("{'changes': {'limits.keep-alive': '77s'}}"))
         .is(200);
 
-    await().until(() -> connack(clientsThere).properties().toString().contains("77"));
+    await().until(() -> connack(lastNodeClients).properties().toString().contains("77"));
     Api.Answer refused =
-        there.send("PATCH", "/api/v1/configuration", json("{'changes': {'log.level': 'debug'}}"));
+        lastApi.send("PATCH", "/api/v1/configuration", json("{'changes': {'log.level': 'debug'}}"));
     assertThat(refused.is(400).body()).contains("is specific to one node");
-    assertThat(key(there, "log.level").get("settable").booleanValue()).isFalse();
+    assertThat(key(lastApi, "log.level").get("settable").booleanValue()).isFalse();
   }
 
   /// The API sets a JWKS URL as the source of JWT keys, but the fourth node's own configuration
   /// sets a conflicting source.
   @Test
-  void a_node_starts_although_a_change_of_the_configuration_does_not_fit_it(@TempDir Path folder)
+  void a_node_starts_although_an_api_change_conflicts_with_its_configuration(@TempDir Path folder)
       throws IOException {
     Path secret = Files.writeString(folder.resolve("secret"), "0123456789abcdef0123456789abcdef");
     String jwks = "{'changes': {'authentication.jwt.jwks': 'http://127.0.0.1:1/keys'}}";
-    here.send("PATCH", "/api/v1/configuration", json(jwks)).is(200);
+    firstApi.send("PATCH", "/api/v1/configuration", json(jwks)).is(200);
 
     try (var fourth = start("n4", "authentication.jwt.hmac-secret-file=" + secret)) {
-      Api api = here.on(fourth);
+      Api api = firstApi.on(fourth);
 
       await().until(() -> alarms(api).contains("configuration-differs of n4"));
-      await().until(() -> alarms(there).contains("configuration-differs of n4"));
-      here.post("/api/v1/configuration/revisions/0/revert", "").is(200);
-      await().until(() -> !alarms(there).contains("configuration-differs of n4"));
+      await().until(() -> alarms(lastApi).contains("configuration-differs of n4"));
+      firstApi.post("/api/v1/configuration/revisions/0/revert", "").is(200);
+      await().until(() -> !alarms(lastApi).contains("configuration-differs of n4"));
     }
   }
 
   @Test
   void a_new_password_ends_sessions_that_only_one_node_knows() {
     String account = "{'username': 'eve', 'role': 'administrator', 'password': 'a password'}";
-    here.post("/api/v1/accounts", json(account)).is(201);
+    firstApi.post("/api/v1/accounts", json(account)).is(201);
     try (var fourth = start("n4", "admin.bind=127.0.0.1:0")) {
-      Api api = here.on(fourth);
+      Api api = firstApi.on(fourth);
       await().until(() -> api.get("/api/v1/accounts").body().contains("eve"));
       LOG.cutOff("n4");
       String signIn = json("{'username': 'eve', 'password': 'a password'}");
@@ -204,11 +207,11 @@ class AdministrationTest {
       LOG.heal("n4");
       alone.get("/api/v1/session").is(200);
 
-      here.put("/api/v1/accounts/eve", json("{'password': 'another password'}")).is(204);
+      firstApi.put("/api/v1/accounts/eve", json("{'password': 'another password'}")).is(204);
 
       await().until(() -> alone.get("/api/v1/session").status() == 401);
     }
-    here.delete("/api/v1/accounts/eve").is(204);
+    firstApi.delete("/api/v1/accounts/eve").is(204);
   }
 
   private static List<String> alarms(Api api) {
@@ -231,8 +234,8 @@ class AdministrationTest {
   }
 
   @Test
-  void all_nodes_get_a_message_and_a_will_but_only_one_tells_other_services() {
-    String topic = clientsHere.topic();
+  void all_nodes_get_a_message_and_a_will_but_only_one_notifies_external_services() {
+    String topic = firstNodeClients.topic();
     Queue<String> perNode = new ConcurrentLinkedQueue<>();
     Queue<String> perCluster = new ConcurrentLinkedQueue<>();
     for (EmbeddedRelais node : nodes) {
@@ -240,8 +243,8 @@ class AdministrationTest {
       messages.tap(topic, new OncePerCluster(perCluster));
       messages.tap(topic, message -> perNode.add(new String(message.payload(), UTF_8)));
     }
-    MqttSocket client = clientsThere.open(MQTT_5);
-    client.connect(clientsThere.id(), options -> options.will(topic, "will", 1, false));
+    MqttSocket client = lastNodeClients.open(MQTT_5);
+    client.connect(lastNodeClients.id(), options -> options.will(topic, "will", 1, false));
 
     client.publish(topic, "message", 1);
     client.close();

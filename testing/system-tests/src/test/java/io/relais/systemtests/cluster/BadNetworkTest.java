@@ -65,7 +65,7 @@ class BadNetworkTest {
   }
 
   @Test
-  void followers_that_cannot_give_entries_to_the_leader_are_not_ready_and_elect_another_one() {
+  void followers_that_cannot_reach_the_leader_are_not_ready_and_elect_a_new_leader() {
     Api second = cluster.api("n2");
 
     Objects.requireNonNull(cables.get("n1")).isBlocked = true;

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Checks that what a client has done on one node is in effect for the next client on another node.
 class BarrierTest {
   private static final int TRIES = 10_000;
-  private static final int AT_ONCE = 40;
+  private static final int CONCURRENT_PAIRS = 40;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final long seed = Long.getLong("relais.seed", 1);
@@ -66,7 +66,7 @@ class BarrierTest {
     System.out.println("seed " + seed);
     List<CompletableFuture<Void>> pairs = new ArrayList<>();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      for (int i = 0; i < AT_ONCE; i++) {
+      for (int i = 0; i < CONCURRENT_PAIRS; i++) {
         var random = new Random(seed + i);
         MqttSocket subscriber = i % 2 == 0 ? connected(i) : connected(i, Connecting::persistent);
         MqttSocket publisher = connected(i + 1 + random.nextInt(2));
@@ -74,7 +74,7 @@ class BarrierTest {
         pairs.add(
             CompletableFuture.runAsync(
                 () -> {
-                  for (int n = 0; n < TRIES / AT_ONCE; n++) {
+                  for (int n = 0; n < TRIES / CONCURRENT_PAIRS; n++) {
                     subscribeAndPublish(subscriber, publisher, prefix + n, random);
                   }
                 },
@@ -229,7 +229,7 @@ class BarrierTest {
   }
 
   @Test
-  void a_group_that_the_node_of_the_publisher_does_not_know_gets_qos_2_once() {
+  void a_group_unknown_to_the_publishing_node_gets_a_qos_2_message_once() {
     cluster.bus.cutOff("n1");
     MqttSocket first = connected(1).subscribe("$share/g/t", 2);
     MqttSocket second = connected(2).subscribe("$share/g/t", 2);

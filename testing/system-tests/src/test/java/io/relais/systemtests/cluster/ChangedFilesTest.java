@@ -49,7 +49,7 @@ class ChangedFilesTest {
   }
 
   @Test
-  void a_limit_changes_when_all_nodes_have_it_and_an_alarm_says_so_until_then() {
+  void a_new_limit_applies_once_all_nodes_have_it_and_raises_an_alarm_until_then() {
     try (var cluster = new LoopbackCluster(home, "limits.queue-messages=20")) {
       cluster.connect("n1", "keeper", Connecting::persistent).subscribe("t", 1).disconnect();
       cluster.configure(_ -> List.of("limits.queue-messages=5000"));

@@ -42,7 +42,7 @@ class ChangingMembersTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 
   @Test
-  void a_node_joins_under_load_and_leads_one_that_has_never_heard_of_it() {
+  void a_node_joins_under_load_and_leads_a_member_that_missed_the_join() {
     cluster.create("n1", "n2", "n3");
     cluster.connect("n1", "keeper", Connecting::persistent).subscribe("load", 1).disconnect();
     MqttSocket publisher = cluster.connect("n2", "publisher", options -> options);
@@ -108,7 +108,7 @@ class ChangingMembersTest {
     cluster.ctl("n2", "transfer", "n1");
     MqttSocket guest = cluster.connect("n1", "guest", options -> options);
     assertThat(cluster.ctl("n1", "remove", "n1")).contains("Removed n1");
-    expectSentTo(guest, "n2");
+    expectRedirectTo(guest, "n2");
     assertThat(cluster.node("n1").process().awaitEnd(TIMEOUT)).isZero();
     assertThat(cluster.node("n1").output()).contains(REMOVED);
     expectStaysOut("n1");
@@ -172,7 +172,7 @@ class ChangingMembersTest {
   }
 
   @Test
-  void a_node_that_drains_or_stops_sends_its_clients_to_the_others() {
+  void a_node_that_drains_or_stops_redirects_its_clients_to_the_other_nodes() {
     cluster.share("mqtt.maintenance-reason-codes=always");
     cluster.create("n1", "n2", "n3");
     MqttSocket willWatcher =
@@ -186,7 +186,7 @@ class ChangingMembersTest {
     var drained =
         CompletableFuture.supplyAsync(
             () -> cluster.ctl("n2", "drain", "n1"), Thread::startVirtualThread);
-    expectSentTo(returning, "n2", "n3");
+    expectRedirectTo(returning, "n2", "n3");
     cluster.connect("n2", "returning", options -> options);
     drained.join();
 
@@ -215,7 +215,7 @@ class ChangingMembersTest {
     cluster.connect("n1", "welcome", options -> options);
 
     sigterm("n3");
-    expectSentTo(willWatcher, "n1", "n2");
+    expectRedirectTo(willWatcher, "n1", "n2");
     assertThat(cluster.node("n3").process().awaitEnd(TIMEOUT)).isZero();
     sigterm("n1");
     sigterm("n2");
@@ -224,7 +224,7 @@ class ChangingMembersTest {
   }
 
   @Test
-  void nodes_that_are_drained_together_leave_one_for_the_clients() {
+  void concurrent_drains_leave_one_node_to_serve_clients() {
     cluster.embed();
     cluster.create("n1", "n2");
     Map<String, Api> apis = Map.of("n1", cluster.api("n1"), "n2", cluster.api("n2"));
@@ -249,7 +249,7 @@ class ChangingMembersTest {
     ProcessHandle.of(cluster.node(name).pid()).orElseThrow().destroy();
   }
 
-  private void expectSentTo(MqttSocket client, String... nodes) {
+  private void expectRedirectTo(MqttSocket client, String... nodes) {
     Packet.Disconnect end = client.expect(Packet.Disconnect.class);
     client.close();
     assertRefersTo(end.reason(), end.properties(), nodes);

@@ -26,7 +26,8 @@ class CopiedDataTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 
   @Test
-  void a_newer_snapshot_that_starts_last_stops_and_the_others_stay_ready() throws IOException {
+  void a_node_with_newer_data_that_starts_last_exits_and_the_others_stay_ready()
+      throws IOException {
     cluster.create(ALL);
     for (String name : List.of("n1", "n2")) {
       cluster.stop(name);
@@ -62,7 +63,7 @@ class CopiedDataTest {
   }
 
   @Test
-  void a_clone_stops_and_does_not_take_the_seat_while_the_real_node_is_down() {
+  void a_clone_exits_and_does_not_replace_the_real_node_even_while_it_is_down() {
     cluster.create(ALL);
     cluster.stop("n3");
     copy("n3", "clone");

@@ -63,7 +63,7 @@ class CrossingTest {
   }
 
   @Test
-  void a_message_that_a_broken_link_loses_takes_the_log() {
+  void a_message_lost_on_a_broken_link_is_resent_through_the_log() {
     MqttSocket localSubscriber = connected(0, options -> options).subscribe("t", 1);
     CompletableFuture<Boolean> stall = cluster.bus.stall("n1", "n2");
     publisher.sendPublish("t", "lost", 1, 1_000);

@@ -62,7 +62,8 @@ class DamagedNodeTest {
   }
 
   @Test
-  void read_errors_on_all_nodes_condemn_no_data(@TempDir Path disks) throws IOException {
+  void read_errors_on_all_nodes_do_not_mark_any_data_as_damaged(@TempDir Path disks)
+      throws IOException {
     queueMessagesAlone();
     Map<String, FaultyDisk> byNode = new TreeMap<>();
     for (String name : ALL) {

@@ -27,7 +27,8 @@ class ExternalLogTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 
   @Test
-  void after_a_failover_that_loses_entries_the_nodes_stop_say_so_and_rejoin() throws IOException {
+  void after_a_failover_that_loses_entries_the_nodes_report_it_exit_and_rejoin()
+      throws IOException {
     try (RealServer primary = redis("primary", "repl-diskless-sync-delay 0");
         RealServer replica = redis("replica", "replicaof 127.0.0.1 " + primary.port());
         var second = new Jedis("127.0.0.1", replica.port())) {

@@ -48,7 +48,7 @@ class FailingStartTest {
 
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void the_start_ends_with_the_cause_and_leaves_nothing_running() throws IOException {
+  void startup_fails_with_the_cause_and_leaves_nothing_running() throws IOException {
     int port = ServerProcess.freePort();
     List<String> settings =
         List.of("store=memory", "admin.bind=127.0.0.1:" + port, "tenants.acme.users=alice");

@@ -118,7 +118,7 @@ class JoiningTest {
   }
 
   @Test
-  void a_node_that_lost_its_data_gets_it_again_and_then_counts() throws IOException {
+  void a_node_that_lost_its_data_copies_it_and_then_counts_for_the_majority() throws IOException {
     start("n1", "n2", "n3");
     keeper("n1").subscribe(TOPIC, 1).disconnect();
     stop("n3");
@@ -133,7 +133,7 @@ class JoiningTest {
   }
 
   @Test
-  void a_node_that_lost_its_data_does_not_vote_for_one_that_was_away() throws Exception {
+  void a_node_that_lost_its_data_does_not_vote_for_an_outdated_node() throws Exception {
     start("n1", "n2", "n3");
     keeper("n1").subscribe(TOPIC, 1).disconnect();
     stop("n2");
@@ -166,8 +166,8 @@ class JoiningTest {
   }
 
   @Test
-  void a_single_node_does_not_become_a_cluster_that_checks_no_tokens(@TempDir Path files)
-      throws IOException {
+  void a_single_node_does_not_become_a_cluster_if_that_would_disable_its_jwt_checks(
+      @TempDir Path files) throws IOException {
     Path secret = Files.writeString(files.resolve("secret"), "s".repeat(32));
     String jwt =
         "{'changes': {'authentication.jwt.hmac-secret-file': '%s', 'authentication.jwt.issuer': 'me'}}"
@@ -220,7 +220,7 @@ class JoiningTest {
   }
 
   @Test
-  void nodes_with_different_lists_create_no_cluster() throws InterruptedException {
+  void nodes_with_different_member_lists_create_no_cluster() throws InterruptedException {
     var waiting = new FutureTask<>(() -> open("n1", data("n1"), members("n1", "n3")));
     Thread first = Thread.ofPlatform().start(waiting);
     try {

@@ -18,7 +18,7 @@ class LateWillsTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 
   @Test
-  void only_devices_that_stay_away_end_as_offline_after_a_drain_and_a_dead_node() {
+  void only_devices_that_do_not_reconnect_end_as_offline_after_a_drain_or_a_crash() {
     cluster.create("n1", "n2", "n3");
     MqttSocket drained = connect("n1", "drained-back");
     connect("n1", "drained-gone");

@@ -46,7 +46,7 @@ class MembersTest {
   }
 
   @Test
-  void a_node_tells_who_is_there_and_whether_there_are_enough() {
+  void a_node_reports_the_state_of_each_member_and_whether_there_is_a_quorum() {
     nodes = NAMES.parallelStream().map(this::start).toList();
     Api first = Api.ready(nodes.getFirst());
     Api last = first.on(nodes.getLast());

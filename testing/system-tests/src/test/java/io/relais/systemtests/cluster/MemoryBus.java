@@ -67,7 +67,8 @@ public final class MemoryBus {
   /// Delays the frames from one node to another until the caller completes the returned future.
   synchronized CompletableFuture<Boolean> stall(String from, String to) {
     var ended = new CompletableFuture<Boolean>();
-    requireNonNull(requireNonNull(started.get(from)).ways.get(to)).tell(_ -> ended.join());
+    requireNonNull(requireNonNull(started.get(from)).ways.get(to))
+        .notifyReceiver(_ -> ended.join());
     return ended;
   }
 
@@ -99,48 +100,48 @@ public final class MemoryBus {
     }
 
     void open(Way back) {
-      from.ways.put(to.own, this);
-      tell(
+      from.ways.put(to.localNode, this);
+      notifyReceiver(
           receiver -> {
             back.usable = true;
-            receiver.opened(from.own);
+            receiver.opened(from.localNode);
           });
     }
 
     void cut() {
       broken = true;
-      from.ways.remove(to.own);
-      tell(receiver -> receiver.closed(from.own));
+      from.ways.remove(to.localNode);
+      notifyReceiver(receiver -> receiver.closed(from.localNode));
     }
 
     void send(byte[] frame) {
-      tell(
+      notifyReceiver(
           receiver -> {
             if (!broken) {
-              receiver.received(from.own, frame);
+              receiver.received(from.localNode, frame);
             }
           });
     }
 
-    private void tell(Consumer<Bus.Receiver> event) {
+    private void notifyReceiver(Consumer<Bus.Receiver> event) {
       Bus.Receiver receiver = requireNonNull(to.receiver);
       to.readers
           .computeIfAbsent(
-              from.own, _ -> Executors.newSingleThreadExecutor(Thread.ofVirtual().factory()))
+              from.localNode, _ -> Executors.newSingleThreadExecutor(Thread.ofVirtual().factory()))
           .execute(() -> event.accept(receiver));
     }
   }
 
   private final class End implements Bus {
-    final String own;
+    final String localNode;
     final Set<String> others = new TreeSet<>(all);
     final Map<String, Way> ways = new HashMap<>();
     final Map<String, ExecutorService> readers = new HashMap<>();
     @Nullable Receiver receiver;
-    volatile @Nullable UnaryOperator<byte[]> answers;
+    volatile @Nullable UnaryOperator<byte[]> requestHandler;
 
     End(String localNode) {
-      this.own = localNode;
+      this.localNode = localNode;
       others.remove(localNode);
     }
 
@@ -153,8 +154,8 @@ public final class MemoryBus {
     public void start(Receiver to) {
       synchronized (MemoryBus.this) {
         receiver = to;
-        started.put(own, this);
-        heal(own);
+        started.put(localNode, this);
+        heal(localNode);
       }
     }
 
@@ -175,7 +176,7 @@ public final class MemoryBus {
       UnaryOperator<byte[]> handler;
       synchronized (MemoryBus.this) {
         Way way = ways.get(node);
-        handler = way == null ? null : way.to.answers;
+        handler = way == null ? null : way.to.requestHandler;
       }
       if (handler == null) {
         throw new IOException(node + " does not answer");
@@ -185,14 +186,14 @@ public final class MemoryBus {
 
     @Override
     public void answerBy(UnaryOperator<byte[]> handler) {
-      answers = handler;
+      requestHandler = handler;
     }
 
     @Override
     public void close() {
       synchronized (MemoryBus.this) {
-        if (started.get(own) == this) {
-          kill(own);
+        if (started.get(localNode) == this) {
+          kill(localNode);
         }
         readers.values().forEach(ExecutorService::shutdown);
       }

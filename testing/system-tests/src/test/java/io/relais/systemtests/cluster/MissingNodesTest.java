@@ -27,7 +27,7 @@ class MissingNodesTest {
   @TempDir Path data;
 
   @Test
-  void a_node_that_hangs_is_named() throws Exception {
+  void a_node_that_hangs_is_reported_as_missing() throws Exception {
     var never = new CompletableFuture<byte[]>();
     try (var cluster = new LoopbackCluster(data)) {
       Api api = Api.ready(cluster.node("n1"));
@@ -56,7 +56,7 @@ class MissingNodesTest {
   }
 
   @Test
-  void a_node_without_a_majority_shows_what_it_has_and_refuses_changes() {
+  void a_node_without_a_majority_serves_reads_and_refuses_changes() {
     try (var cluster = new LoopbackCluster(data)) {
       String leader =
           await().atMost(TIMEOUT).until(() -> leader(cluster.node("n1")), name -> !name.isEmpty());

@@ -57,7 +57,7 @@ class NodeTlsTest {
   }
 
   @Test
-  void only_nodes_of_the_authority_are_answered() throws Exception {
+  void only_nodes_with_a_certificate_from_the_same_ca_get_a_response() throws Exception {
     Path ours = certificates("ours");
     Peers first = open("n1", ClusterCertificates.read(files(ours, "n1")));
     Peers second = open("n2", ClusterCertificates.read(files(ours, "n2")));
@@ -92,7 +92,7 @@ class NodeTlsTest {
   }
 
   @Test
-  void a_certificate_of_another_authority_is_named_at_the_start() throws Exception {
+  void a_certificate_from_another_ca_is_reported_at_startup() throws Exception {
     Path ours = certificates("ours");
     Files.copy(
         certificates("others").resolve("cluster-ca.crt"),
@@ -115,7 +115,7 @@ class NodeTlsTest {
   }
 
   @Test
-  void nodes_trust_each_other_at_each_step_to_a_new_authority() throws Exception {
+  void nodes_trust_each_other_at_each_step_of_a_ca_rotation() throws Exception {
     Path current = certificates("made");
     Path old = copy(current, current, "old");
     Files.delete(current.resolve("cluster-ca.key")); // earlier versions did not keep the CA key
@@ -174,7 +174,7 @@ class NodeTlsTest {
   private Peers open(String node, @Nullable NodeTls tls) throws IOException {
     InetSocketAddress bind = Objects.requireNonNull(members.get(node));
     var peers = new Peers(node, bind, members, tls, new Silent(node));
-    peers.tellAbout(() -> "I am " + node);
+    peers.setAbout(() -> "I am " + node);
     open.add(peers);
     return peers;
   }

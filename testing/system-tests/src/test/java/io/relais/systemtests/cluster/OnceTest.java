@@ -37,7 +37,7 @@ class OnceTest {
   }
 
   @Test
-  void an_exclusive_filter_has_one_subscriber_and_is_free_when_that_one_leaves() {
+  void an_exclusive_filter_has_one_subscriber_and_is_released_on_unsubscribe() {
     try (var cluster = new MemoryCluster(1);
         var clients = new Clients(cluster)) {
       MqttSocket first = clients.connected(MQTT_5).subscribe("$exclusive/t", 0);
@@ -73,7 +73,7 @@ class OnceTest {
   }
 
   @Test
-  void an_address_has_one_rate_limit_on_all_nodes() {
+  void the_rate_limit_of_an_address_is_shared_by_all_nodes() {
     try (var cluster = new MemoryCluster(1, "limits.rates.address.message-bytes=1000");
         var clients = new Clients(cluster)) {
       MqttSocket greedy = cluster.node(0).clients().connected(MQTT_5);

@@ -340,7 +340,7 @@ class OneApiTest {
   }
 
   private static JsonNode get(String path) {
-    return api.whole("/api/v1/" + path).content();
+    return api.getFromAllNodes("/api/v1/" + path).content();
   }
 
   private static Api.Answer post(String path, String body) {

@@ -112,7 +112,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
   public void start(List<String> settings, String... names) {
     for (String name : names) {
       if (embeds) {
-        String[] all = ofNode(name, settings).toArray(String[]::new);
+        String[] all = nodeSettings(name, settings).toArray(String[]::new);
         embedded.put(
             name,
             CompletableFuture.supplyAsync(
@@ -158,7 +158,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
 
   private ServerProcess launchProcess(
       String name, Map<String, String> environment, List<String> settings) {
-    List<String> all = ofNode(name, settings);
+    List<String> all = nodeSettings(name, settings);
     RelaisProcess node =
         launcher == null
             ? RelaisProcess.launch(environment, all.toArray(String[]::new))
@@ -173,7 +173,7 @@ public final class ProcessCluster implements AfterEachCallback, TestExecutionExc
     return Stream.concat(Stream.of(members(members)), shared.stream()).toList();
   }
 
-  private List<String> ofNode(String name, List<String> settings) {
+  private List<String> nodeSettings(String name, List<String> settings) {
     return Stream.concat(
             Stream.of("node.id=" + name, "store=disk", "data=" + home.resolve(name)),
             settings.stream())

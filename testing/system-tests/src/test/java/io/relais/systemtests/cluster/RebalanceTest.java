@@ -105,7 +105,7 @@ class RebalanceTest {
   }
 
   @Test
-  void the_command_fails_after_three_clients_if_they_do_not_return(@TempDir Path folder)
+  void the_command_fails_if_the_first_three_moved_clients_do_not_reconnect(@TempDir Path folder)
       throws IOException {
     try (var cluster = new LoopbackCluster(folder);
         var commands = new WarmProgram(folder, Map.of("RELAIS_KEY", key(cluster)), null)) {

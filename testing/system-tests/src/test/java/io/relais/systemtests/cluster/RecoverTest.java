@@ -26,7 +26,7 @@ class RecoverTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 
   @Test
-  void the_only_node_with_a_disk_keeps_all_messages_and_founds_a_new_cluster() throws IOException {
+  void the_only_node_with_data_keeps_all_messages_and_creates_a_new_cluster() throws IOException {
     cluster.run("certs", "--cluster", "all", "--days", "3");
     Path certs = cluster.home().resolve("certs");
     cluster.share(
@@ -81,7 +81,7 @@ class RecoverTest {
   }
 
   @Test
-  void the_log_alone_is_enough_and_an_entry_can_be_left_out() throws IOException {
+  void recovery_works_from_the_log_alone_and_can_skip_an_entry() throws IOException {
     cluster.create("n1");
     MqttSocket publisher = cluster.connect("n1", "publisher", options -> options);
     publisher.publishRetained("good", "kept", 1).publishRetained("bad", "deadly", 1);

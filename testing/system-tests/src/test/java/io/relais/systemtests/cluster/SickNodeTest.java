@@ -33,7 +33,7 @@ class SickNodeTest {
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
 
   @Test
-  void a_node_whose_data_differs_stops_and_then_copies_that_of_the_others() throws IOException {
+  void a_diverged_node_exits_and_then_copies_the_data_of_the_other_nodes() throws IOException {
     Path older = cluster.home().resolve("older");
     retainAlone("first");
     Commands.run("cp", "-a", cluster.home().resolve("n1/state").toString(), older.toString());

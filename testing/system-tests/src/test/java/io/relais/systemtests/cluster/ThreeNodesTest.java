@@ -90,7 +90,7 @@ class ThreeNodesTest {
   }
 
   @Test
-  void a_message_reaches_another_node_although_nothing_keeps_it() {
+  void a_message_reaches_another_node_even_if_it_is_not_stored() {
     String topic = clients.getFirst().topic();
     MqttSocket subscriber = connected(2).subscribe(topic, 2);
 
@@ -147,7 +147,7 @@ class ThreeNodesTest {
   }
 
   @Test
-  void who_has_its_suback_gets_what_is_published_on_any_node() {
+  void after_suback_a_subscriber_gets_messages_published_on_any_node() {
     MqttSocket publisher = connected(0);
     for (int i = 0; i < 60; i++) {
       String topic = clients.getFirst().topic();
@@ -235,7 +235,7 @@ class ThreeNodesTest {
 
   @Test
   @Tag("cluster")
-  void what_a_member_did_not_acknowledge_goes_to_a_member_on_another_node() {
+  void unacknowledged_messages_of_a_member_go_to_a_member_on_another_node() {
     String topic = clients.getFirst().topic();
     MqttSocket lazy = connected(1).subscribe("$share/g/" + topic, 1);
     persistent(0, clients.getFirst().id()).subscribe("$share/g/" + topic, 1).disconnect();
@@ -260,7 +260,7 @@ class ThreeNodesTest {
   }
 
   @Test
-  void what_waits_for_a_member_stays_although_the_persistent_member_on_another_node_has_left() {
+  void pending_group_messages_are_kept_when_the_persistent_member_on_another_node_leaves() {
     String topic = clients.getFirst().topic();
     String group = "$share/g/" + topic;
     String id = clients.getFirst().id();
@@ -336,7 +336,7 @@ class ThreeNodesTest {
   }
 
   @Test
-  void a_client_that_connects_elsewhere_leaves_the_node_where_it_was() {
+  void connecting_to_another_node_closes_the_old_connection() {
     for (boolean persistent : new boolean[] {true, false}) {
       String id = clients.getFirst().id();
       UnaryOperator<Connecting> customizer =
@@ -351,7 +351,7 @@ class ThreeNodesTest {
   }
 
   @Test
-  void a_retained_message_is_there_on_each_node_once_it_is_acknowledged() {
+  void an_acknowledged_retained_message_is_available_on_every_node() {
     List<MqttSocket> all = List.of(connected(0), connected(1), connected(2));
     for (int i = 0; i < 30; i++) {
       String topic = clients.getFirst().topic();

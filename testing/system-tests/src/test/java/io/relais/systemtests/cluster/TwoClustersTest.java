@@ -33,7 +33,7 @@ class TwoClustersTest {
       new InetSocketAddress(InetAddress.getLoopbackAddress(), ServerProcess.freePort());
 
   @Test
-  void devices_find_their_home_through_one_balancer_and_commands_cross_the_bridge()
+  void one_balancer_routes_devices_to_their_cluster_and_commands_cross_the_bridge()
       throws IOException {
     try (var first = new LoopbackCluster(folder.resolve("1"));
         var second = new LoopbackCluster(folder.resolve("2"), bridgeTo(first));

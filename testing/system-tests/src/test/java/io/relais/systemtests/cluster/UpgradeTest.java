@@ -46,7 +46,7 @@ class UpgradeTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 4, 5})
-  void nothing_is_lost_and_the_way_back_is_open_until_the_upgrade_is_finalized(int format)
+  void nothing_is_lost_and_rollback_is_possible_until_the_upgrade_is_finalized(int format)
       throws IOException {
     Path previous = format == 5 ? PREVIOUS : null;
     if (previous == null) {

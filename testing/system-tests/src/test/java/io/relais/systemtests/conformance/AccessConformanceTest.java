@@ -68,12 +68,12 @@ class AccessConformanceTest {
 
     @Override
     public @Nullable Exchange begin(String method, Client client) {
-      return method.equals(METHOD) ? new TwoQuestions() : null;
+      return method.equals(METHOD) ? new TwoChallenges() : null;
     }
   }
 
   /// Owner: the connection that runs this exchange.
-  private static final class TwoQuestions implements AuthenticationSource.Exchange {
+  private static final class TwoChallenges implements AuthenticationSource.Exchange {
     private int steps;
 
     @Override
@@ -130,7 +130,7 @@ class AccessConformanceTest {
     "v3:MQTT-3.2.2-5",
     "MQTT-3.2.2-8"
   })
-  void a_wrong_password_is_refused_without_a_word_about_the_session(ProtocolVersion version) {
+  void a_wrong_password_is_refused_without_revealing_the_session(ProtocolVersion version) {
     String id = clients.id();
     MqttSocket right = clients.open(version);
     right.connect(id, options -> options.persistent().username("user").password("right"));
@@ -145,7 +145,7 @@ class AccessConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-3.1.4-6", "v3:MQTT-3.1.4-5"})
-  void what_follows_a_refused_log_in_is_not_processed(ProtocolVersion version) {
+  void packets_after_a_refused_login_are_not_processed(ProtocolVersion version) {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(version).subscribe(topic, 0);
     MqttSocket refused = clients.open(version);
@@ -198,7 +198,7 @@ class AccessConformanceTest {
 
   @Test
   @Conforms("MQTT-4.3.3-9")
-  void after_a_pubrec_that_refuses_the_id_is_a_new_message() {
+  void after_a_refusing_pubrec_the_same_packet_id_starts_a_new_message() {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 0);
     MqttSocket socket = clients.connected(MQTT_5);
@@ -224,7 +224,7 @@ class AccessConformanceTest {
     "v3:MQTT-3.9.3-2",
     "MQIsdp-5"
   })
-  void a_refused_filter_is_told_at_its_place_and_gets_nothing(ProtocolVersion version) {
+  void a_refused_filter_is_reported_at_its_position_in_the_suback(ProtocolVersion version) {
     String topic = clients.topic();
     MqttSocket socket = clients.connected(version);
 
@@ -283,7 +283,7 @@ class AccessConformanceTest {
     "MQTT-3.11.2-2",
     "MQTT-3.1.2-24"
   })
-  void acks_explain_nothing_where_it_would_make_them_too_large() {
+  void acks_omit_details_that_would_exceed_the_maximum_packet_size() {
     // The client checks the size of each packet.
     List<Packet> acks = failures(options -> options.property(Property.MAXIMUM_PACKET_SIZE, 20L));
 
@@ -292,7 +292,7 @@ class AccessConformanceTest {
 
   @Test
   @Conforms("MQTT-3.1.2-29")
-  void acks_explain_nothing_to_a_client_that_does_not_want_it() {
+  void acks_omit_details_if_the_client_declines_problem_information() {
     List<Packet> acks =
         failures(options -> options.property(Property.REQUEST_PROBLEM_INFORMATION, 0));
 
@@ -301,7 +301,7 @@ class AccessConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.14.2-3", "MQTT-3.14.2-4", "MQTT-3.14.2-2"})
-  void a_disconnect_explains_nothing_where_it_would_make_it_too_large() {
+  void disconnect_omits_details_that_would_exceed_the_maximum_packet_size() {
     MqttSocket socket =
         clients.connected(MQTT_5, options -> options.property(Property.MAXIMUM_PACKET_SIZE, 20L));
 
@@ -315,7 +315,7 @@ class AccessConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.2.2-19", "MQTT-3.2.2-20"})
-  void a_connack_explains_nothing_where_it_would_make_it_too_large() {
+  void connack_omits_details_that_would_exceed_the_maximum_packet_size() {
     MqttSocket socket = clients.open(MQTT_5);
 
     socket.sendConnect(
@@ -327,7 +327,7 @@ class AccessConformanceTest {
     socket.expectRefused(BAD_USER_NAME_OR_PASSWORD, NOT_AUTHORIZED);
   }
 
-  private MqttSocket asking(UnaryOperator<Connecting> customizer) {
+  private MqttSocket startExchange(UnaryOperator<Connecting> customizer) {
     MqttSocket socket = clients.open(MQTT_5);
     socket.sendConnect(
         clients.id(),
@@ -339,7 +339,7 @@ class AccessConformanceTest {
     return socket;
   }
 
-  private static void answer(MqttSocket socket, ReasonCode reason, String method, String data) {
+  private static void sendAuth(MqttSocket socket, ReasonCode reason, String method, String data) {
     socket.send(
         new Packet.Auth(
             reason,
@@ -349,7 +349,7 @@ class AccessConformanceTest {
                 .build()));
   }
 
-  private static void question(MqttSocket socket, int number) {
+  private static void expectChallenge(MqttSocket socket, int number) {
     Packet.Auth auth = socket.expect(Packet.Auth.class);
     assertThat(auth.reason()).isEqualTo(ReasonCode.CONTINUE_AUTHENTICATION);
     assertThat(auth.properties().string(Property.AUTHENTICATION_METHOD)).isEqualTo(METHOD);
@@ -358,11 +358,11 @@ class AccessConformanceTest {
   }
 
   private MqttSocket authenticated() {
-    MqttSocket socket = asking(options -> options);
-    question(socket, 1);
-    answer(socket, ReasonCode.CONTINUE_AUTHENTICATION, METHOD, "one");
-    question(socket, 2);
-    answer(socket, ReasonCode.CONTINUE_AUTHENTICATION, METHOD, "two");
+    MqttSocket socket = startExchange(options -> options);
+    expectChallenge(socket, 1);
+    sendAuth(socket, ReasonCode.CONTINUE_AUTHENTICATION, METHOD, "one");
+    expectChallenge(socket, 2);
+    sendAuth(socket, ReasonCode.CONTINUE_AUTHENTICATION, METHOD, "two");
     Packet.Connack connack = socket.expect(Packet.Connack.class);
     assertThat(connack.reason()).isEqualTo(ReasonCode.SUCCESS);
     assertThat(connack.properties().string(Property.AUTHENTICATION_METHOD)).isEqualTo(METHOD);
@@ -381,33 +381,33 @@ class AccessConformanceTest {
 
   @Test
   @Conforms({"MQTT-4.12.0-4", "MQTT-3.2.2-7"})
-  void a_wrong_answer_ends_the_exchange_and_the_connection() {
-    MqttSocket socket = asking(options -> options);
-    question(socket, 1);
+  void a_wrong_response_ends_the_exchange_and_the_connection() {
+    MqttSocket socket = startExchange(options -> options);
+    expectChallenge(socket, 1);
 
-    answer(socket, ReasonCode.CONTINUE_AUTHENTICATION, METHOD, "wrong");
+    sendAuth(socket, ReasonCode.CONTINUE_AUTHENTICATION, METHOD, "wrong");
 
     socket.expectRefused(NOT_AUTHORIZED, BAD_USER_NAME_OR_PASSWORD);
   }
 
   @Test
   @Conforms("MQTT-4.12.0-3")
-  void an_answer_with_another_reason_than_continue_is_refused() {
-    MqttSocket socket = asking(options -> options);
-    question(socket, 1);
+  void an_auth_response_with_a_reason_other_than_continue_is_refused() {
+    MqttSocket socket = startExchange(options -> options);
+    expectChallenge(socket, 1);
 
-    answer(socket, ReasonCode.SUCCESS, METHOD, "one");
+    sendAuth(socket, ReasonCode.SUCCESS, METHOD, "one");
 
     socket.expectRefused(PROTOCOL_ERROR, MALFORMED_PACKET);
   }
 
   @Test
   @Conforms("MQTT-4.12.0-5")
-  void an_answer_with_another_method_is_refused() {
-    MqttSocket socket = asking(options -> options);
-    question(socket, 1);
+  void an_auth_response_with_another_method_is_refused() {
+    MqttSocket socket = startExchange(options -> options);
+    expectChallenge(socket, 1);
 
-    answer(socket, ReasonCode.CONTINUE_AUTHENTICATION, "OTHER", "one");
+    sendAuth(socket, ReasonCode.CONTINUE_AUTHENTICATION, "OTHER", "one");
 
     socket.expectRefused(BAD_AUTHENTICATION_METHOD, PROTOCOL_ERROR);
   }
@@ -417,8 +417,8 @@ class AccessConformanceTest {
   void other_packets_amid_the_exchange_are_refused_and_have_no_effect() {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 0);
-    MqttSocket socket = asking(options -> options);
-    question(socket, 1);
+    MqttSocket socket = startExchange(options -> options);
+    expectChallenge(socket, 1);
 
     socket.sendPublish(topic, "no", 0, 0);
 
@@ -431,11 +431,11 @@ class AccessConformanceTest {
   void a_client_may_authenticate_again_and_gets_no_second_connack() {
     MqttSocket socket = authenticated();
 
-    answer(socket, ReasonCode.REAUTHENTICATE, METHOD, "begin");
-    question(socket, 1);
-    answer(socket, ReasonCode.CONTINUE_AUTHENTICATION, METHOD, "one");
-    question(socket, 2);
-    answer(socket, ReasonCode.CONTINUE_AUTHENTICATION, METHOD, "two");
+    sendAuth(socket, ReasonCode.REAUTHENTICATE, METHOD, "begin");
+    expectChallenge(socket, 1);
+    sendAuth(socket, ReasonCode.CONTINUE_AUTHENTICATION, METHOD, "one");
+    expectChallenge(socket, 2);
+    sendAuth(socket, ReasonCode.CONTINUE_AUTHENTICATION, METHOD, "two");
 
     Packet.Auth done = socket.expect(Packet.Auth.class);
     assertThat(done.reason()).isEqualTo(ReasonCode.SUCCESS);
@@ -445,12 +445,12 @@ class AccessConformanceTest {
 
   @Test
   @Conforms("MQTT-4.12.1-2")
-  void authenticating_again_in_vain_ends_the_connection() {
+  void failed_reauthentication_ends_the_connection() {
     MqttSocket socket = authenticated();
-    answer(socket, ReasonCode.REAUTHENTICATE, METHOD, "begin");
-    question(socket, 1);
+    sendAuth(socket, ReasonCode.REAUTHENTICATE, METHOD, "begin");
+    expectChallenge(socket, 1);
 
-    answer(socket, ReasonCode.CONTINUE_AUTHENTICATION, METHOD, "wrong");
+    sendAuth(socket, ReasonCode.CONTINUE_AUTHENTICATION, METHOD, "wrong");
 
     socket.expectRefused(NOT_AUTHORIZED, BAD_USER_NAME_OR_PASSWORD);
   }
@@ -460,15 +460,16 @@ class AccessConformanceTest {
   void authenticating_again_by_another_method_is_refused() {
     MqttSocket socket = authenticated();
 
-    answer(socket, ReasonCode.REAUTHENTICATE, "OTHER", "begin");
+    sendAuth(socket, ReasonCode.REAUTHENTICATE, "OTHER", "begin");
 
     socket.expectRefused(PROTOCOL_ERROR, BAD_AUTHENTICATION_METHOD);
   }
 
   @Test
   @Conforms({"MQTT-3.15.2-2", "MQTT-3.15.2-3"})
-  void auth_explains_nothing() {
-    MqttSocket socket = asking(options -> options.property(Property.MAXIMUM_PACKET_SIZE, 64L));
+  void auth_has_no_reason_string_or_user_properties() {
+    MqttSocket socket =
+        startExchange(options -> options.property(Property.MAXIMUM_PACKET_SIZE, 64L));
 
     Packet.Auth auth = socket.expect(Packet.Auth.class);
 

@@ -46,10 +46,10 @@ class AckLevelTest {
     MEMORY("received"),
     DISK("persisted");
 
-    final String most;
+    final String maxLevel;
 
     Store(String maxLevel) {
-      this.most = maxLevel;
+      this.maxLevel = maxLevel;
     }
   }
 
@@ -115,7 +115,7 @@ class AckLevelTest {
 
   @ParameterizedTest
   @EnumSource
-  void the_ack_of_a_kept_message_says_what_the_store_gives(Store store) {
+  void the_ack_of_a_stored_message_reports_the_level_of_the_store(Store store) {
     Clients storeClients = clients(store);
     String storedTopic = storeClients.topic();
     storeClients.connected(MQTT_5, options -> options.persistent()).subscribe(storedTopic, 2);
@@ -124,22 +124,24 @@ class AckLevelTest {
     for (String requested :
         List.of("received", "persisted", "replicated", "?", "", "Persisted", "x")) {
       String retained = storeClients.topic();
-      assertThat(level(publisher, asking(retained, 1, true, requested)))
+      assertThat(level(publisher, requestingLevel(retained, 1, true, requested)))
           .as("retained, asking for '%s'", requested)
-          .isEqualTo(store.most);
+          .isEqualTo(store.maxLevel);
       publisher.publishRetained(retained, "", 0);
     }
-    assertThat(level(publisher, asking(storedTopic, 1, false, "?"))).isEqualTo(store.most);
-    assertThat(level(publisher, asking(storedTopic, 2, false, "?"))).isEqualTo(store.most);
-    assertThat(level(publisher, asking("$delayed/3600/" + storedTopic, 1, false, "?")))
-        .isEqualTo(store.most);
-    assertThat(level(publisher, asking("$delayed/3600/" + storedTopic, 2, false, "?")))
-        .isEqualTo(store.most);
+    assertThat(level(publisher, requestingLevel(storedTopic, 1, false, "?")))
+        .isEqualTo(store.maxLevel);
+    assertThat(level(publisher, requestingLevel(storedTopic, 2, false, "?")))
+        .isEqualTo(store.maxLevel);
+    assertThat(level(publisher, requestingLevel("$delayed/3600/" + storedTopic, 1, false, "?")))
+        .isEqualTo(store.maxLevel);
+    assertThat(level(publisher, requestingLevel("$delayed/3600/" + storedTopic, 2, false, "?")))
+        .isEqualTo(store.maxLevel);
   }
 
   @ParameterizedTest
   @EnumSource
-  void the_ack_of_a_message_that_nothing_keeps_says_received(Store store) {
+  void the_ack_of_a_message_that_is_not_stored_reports_received(Store store) {
     Clients storeClients = clients(store);
     String topic = storeClients.topic();
     storeClients.connected(MQTT_5).subscribe(topic, 2);
@@ -149,15 +151,17 @@ class AckLevelTest {
 
     for (MqttSocket publisher : List.of(transientClient, persistentClient)) {
       for (String to : List.of(topic, topic + "/0", storeClients.topic())) {
-        assertThat(level(publisher, asking(to, 1, false, "persisted"))).isEqualTo("received");
-        assertThat(level(publisher, asking(to, 2, false, "persisted"))).isEqualTo("received");
+        assertThat(level(publisher, requestingLevel(to, 1, false, "persisted")))
+            .isEqualTo("received");
+        assertThat(level(publisher, requestingLevel(to, 2, false, "persisted")))
+            .isEqualTo("received");
       }
     }
   }
 
   @ParameterizedTest
   @EnumSource
-  void a_message_for_a_persistent_member_of_a_shared_group_is_kept(Store store) {
+  void a_message_for_a_persistent_member_of_a_shared_group_is_stored(Store store) {
     Clients storeClients = clients(store);
     String topic = storeClients.topic();
     storeClients
@@ -165,51 +169,55 @@ class AckLevelTest {
         .subscribe("$share/g/" + topic, 1);
     MqttSocket publisher = storeClients.connected(MQTT_5);
 
-    String reported = level(publisher, asking(topic, 1, false, "?"));
+    String reported = level(publisher, requestingLevel(topic, 1, false, "?"));
 
-    assertThat(reported).isEqualTo(store.most);
+    assertThat(reported).isEqualTo(store.maxLevel);
   }
 
   @ParameterizedTest
   @EnumSource
-  void what_was_acknowledged_ahead_of_the_store_says_received(Store store) {
+  void an_ack_that_does_not_wait_for_the_store_reports_received(Store store) {
     Clients storeClients = clients(store);
     MqttSocket publisher = storeClients.connected(MQTT_5);
     String topic = "loose/" + storeClients.topic();
 
-    assertThat(level(publisher, asking(topic, 1, true, "?"))).isEqualTo("received");
-    assertThat(level(publisher, asking(topic, 2, true, "received"))).isEqualTo("received");
-    assertThat(level(publisher, asking(topic, 1, true, "persisted"))).isEqualTo(store.most);
-    assertThat(level(publisher, asking(topic, 2, true, "replicated"))).isEqualTo(store.most);
-    assertThat(level(publisher, asking(topic, 1, true, "x", "persisted", "received")))
+    assertThat(level(publisher, requestingLevel(topic, 1, true, "?"))).isEqualTo("received");
+    assertThat(level(publisher, requestingLevel(topic, 2, true, "received"))).isEqualTo("received");
+    assertThat(level(publisher, requestingLevel(topic, 1, true, "persisted")))
+        .isEqualTo(store.maxLevel);
+    assertThat(level(publisher, requestingLevel(topic, 2, true, "replicated")))
+        .isEqualTo(store.maxLevel);
+    assertThat(level(publisher, requestingLevel(topic, 1, true, "x", "persisted", "received")))
         .as("of several the highest counts")
-        .isEqualTo(store.most);
+        .isEqualTo(store.maxLevel);
   }
 
   @Test
-  void who_does_not_ask_is_not_told() {
+  void ack_omits_the_level_unless_requested() {
     MqttSocket publisher = clients.connected(MQTT_5);
     String topic = clients.topic();
 
     for (int qos = 1; qos <= 2; qos++) {
-      assertThat(answer(publisher, publish(topic, qos, true, Properties.NONE)).userProperties())
+      assertThat(
+              ackProperties(publisher, publish(topic, qos, true, Properties.NONE)).userProperties())
           .isEmpty();
       Properties other = Properties.builder().addUser("relais-acknowledge", "?").build();
-      assertThat(answer(publisher, publish(topic, qos, true, other)).userProperties()).isEmpty();
+      assertThat(ackProperties(publisher, publish(topic, qos, true, other)).userProperties())
+          .isEmpty();
     }
   }
 
   @Test
-  void who_wants_no_problem_information_is_not_told_and_the_level_holds_all_the_same() {
+  void without_problem_information_the_level_is_not_reported_but_still_applies() {
     MqttSocket publisher =
         clients.connected(
             MQTT_5, options -> options.property(Property.REQUEST_PROBLEM_INFORMATION, 0));
     String topic = "loose/" + clients.topic();
 
-    assertThat(answer(publisher, asking(topic, 1, true, "?")).entries()).isEmpty();
-    assertThat(answer(publisher, asking(topic, 2, true, "?")).entries()).isEmpty();
+    assertThat(ackProperties(publisher, requestingLevel(topic, 1, true, "?")).entries()).isEmpty();
+    assertThat(ackProperties(publisher, requestingLevel(topic, 2, true, "?")).entries()).isEmpty();
 
-    waits(publisher, asking(topic, 1, true, "persisted"));
+    assertAckWaits(publisher, requestingLevel(topic, 1, true, "persisted"));
   }
 
   @EachVersion
@@ -218,8 +226,8 @@ class AckLevelTest {
     MqttSocket subscriber = clients.connected(version).subscribe(topic, 1);
     MqttSocket publisher = clients.connected(MQTT_5);
 
-    publisher.send(asking(topic, 0, false, "persisted"));
-    answer(publisher, asking(topic, 1, false, "?"));
+    publisher.send(requestingLevel(topic, 0, false, "persisted"));
+    ackProperties(publisher, requestingLevel(topic, 1, false, "?"));
 
     Packet.Publish first = subscriber.receive();
     Packet.Publish second = subscriber.receive();
@@ -230,12 +238,12 @@ class AckLevelTest {
   }
 
   @Test
-  void a_refusal_says_no_level() {
+  void a_refusal_reports_no_level() {
     String topic = clients.topic();
     fill(topic);
     MqttSocket publisher = clients.connected(MQTT_5);
 
-    publisher.send(asking(topic, 1, false, "?"));
+    publisher.send(requestingLevel(topic, 1, false, "?"));
 
     Packet.Puback refusal = publisher.expect(Packet.Puback.class);
     assertThat(refusal.reason()).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
@@ -245,14 +253,14 @@ class AckLevelTest {
   // When the ack is sent
 
   @EachVersion
-  void by_default_the_ack_of_a_kept_message_waits_for_the_store(ProtocolVersion version) {
+  void by_default_the_ack_of_a_stored_message_waits_for_the_store(ProtocolVersion version) {
     MqttSocket publisher = clients.connected(version);
     String topic = clients.topic();
 
-    waits(publisher, publish(topic, 1, true, Properties.NONE));
-    waits(publisher, publish(topic, 2, true, Properties.NONE));
-    leavesAtOnce(publisher, publish(topic, 1, false, Properties.NONE));
-    leavesAtOnce(publisher, publish(topic, 2, false, Properties.NONE));
+    assertAckWaits(publisher, publish(topic, 1, true, Properties.NONE));
+    assertAckWaits(publisher, publish(topic, 2, true, Properties.NONE));
+    assertAckIsImmediate(publisher, publish(topic, 1, false, Properties.NONE));
+    assertAckIsImmediate(publisher, publish(topic, 2, false, Properties.NONE));
   }
 
   @EachVersion
@@ -261,45 +269,46 @@ class AckLevelTest {
     String topic = clients.topic();
 
     for (int qos = 1; qos <= 2; qos++) {
-      leavesAtOnce(publisher, publish("loose/" + topic, qos, true, Properties.NONE));
-      leavesAtOnce(publisher, publish("loose/never/" + topic, qos, true, Properties.NONE));
-      waits(publisher, publish("loose/strict/" + topic, qos, true, Properties.NONE));
-      leavesAtOnce(publisher, publish("$delayed/3600/loose/" + topic, qos, false, Properties.NONE));
-      waits(publisher, publish("$delayed/3600/" + topic, qos, false, Properties.NONE));
+      assertAckIsImmediate(publisher, publish("loose/" + topic, qos, true, Properties.NONE));
+      assertAckIsImmediate(publisher, publish("loose/never/" + topic, qos, true, Properties.NONE));
+      assertAckWaits(publisher, publish("loose/strict/" + topic, qos, true, Properties.NONE));
+      assertAckIsImmediate(
+          publisher, publish("$delayed/3600/loose/" + topic, qos, false, Properties.NONE));
+      assertAckWaits(publisher, publish("$delayed/3600/" + topic, qos, false, Properties.NONE));
     }
   }
 
   @EachVersion
-  void a_filter_comes_before_the_listener_and_the_listener_before_the_rest(ProtocolVersion version)
-      throws IOException {
-    MqttSocket low = over(2, version);
-    MqttSocket high = over(3, version);
+  void a_filter_overrides_the_listener_and_the_listener_overrides_the_default(
+      ProtocolVersion version) throws IOException {
+    MqttSocket low = connectToListener(2, version);
+    MqttSocket high = connectToListener(3, version);
     String topic = clients.topic();
 
-    leavesAtOnce(low, publish(topic, 1, true, Properties.NONE));
-    leavesAtOnce(low, publish(topic, 2, true, Properties.NONE));
-    waits(low, publish("loose/strict/" + topic, 1, true, Properties.NONE));
-    waits(high, publish(topic, 1, true, Properties.NONE));
-    waits(high, publish(topic, 2, true, Properties.NONE));
-    leavesAtOnce(high, publish("loose/" + topic, 1, true, Properties.NONE));
+    assertAckIsImmediate(low, publish(topic, 1, true, Properties.NONE));
+    assertAckIsImmediate(low, publish(topic, 2, true, Properties.NONE));
+    assertAckWaits(low, publish("loose/strict/" + topic, 1, true, Properties.NONE));
+    assertAckWaits(high, publish(topic, 1, true, Properties.NONE));
+    assertAckWaits(high, publish(topic, 2, true, Properties.NONE));
+    assertAckIsImmediate(high, publish("loose/" + topic, 1, true, Properties.NONE));
   }
 
   @Test
   void a_client_raises_the_level_and_cannot_lower_it() throws IOException {
-    MqttSocket low = over(2, MQTT_5);
+    MqttSocket low = connectToListener(2, MQTT_5);
     MqttSocket usual = clients.connected(MQTT_5);
     String topic = clients.topic();
 
     for (int qos = 1; qos <= 2; qos++) {
-      waits(low, asking(topic, qos, true, "persisted"));
-      waits(low, asking(topic, qos, true, "replicated"));
-      waits(low, asking("loose/" + topic, qos, true, "persisted"));
-      leavesAtOnce(low, asking(topic, qos, true, "received"));
-      leavesAtOnce(low, asking(topic, qos, true, "?"));
-      leavesAtOnce(low, asking(topic, qos, true, "persisted!"));
-      waits(usual, asking(topic, qos, true, "received"));
-      waits(usual, asking(topic, qos, true, "?"));
-      leavesAtOnce(usual, asking(topic, qos, false, "persisted"));
+      assertAckWaits(low, requestingLevel(topic, qos, true, "persisted"));
+      assertAckWaits(low, requestingLevel(topic, qos, true, "replicated"));
+      assertAckWaits(low, requestingLevel("loose/" + topic, qos, true, "persisted"));
+      assertAckIsImmediate(low, requestingLevel(topic, qos, true, "received"));
+      assertAckIsImmediate(low, requestingLevel(topic, qos, true, "?"));
+      assertAckIsImmediate(low, requestingLevel(topic, qos, true, "persisted!"));
+      assertAckWaits(usual, requestingLevel(topic, qos, true, "received"));
+      assertAckWaits(usual, requestingLevel(topic, qos, true, "?"));
+      assertAckIsImmediate(usual, requestingLevel(topic, qos, false, "persisted"));
     }
   }
 
@@ -307,17 +316,17 @@ class AckLevelTest {
   void a_known_topic_keeps_its_level_when_subscriptions_change(ProtocolVersion version) {
     MqttSocket publisher = clients.connected(version);
     String topic = clients.topic();
-    leavesAtOnce(publisher, publish("loose/" + topic, 1, true, Properties.NONE));
-    waits(publisher, publish(topic, 1, true, Properties.NONE));
+    assertAckIsImmediate(publisher, publish("loose/" + topic, 1, true, Properties.NONE));
+    assertAckWaits(publisher, publish(topic, 1, true, Properties.NONE));
 
     clients.connected(version).subscribe("loose/" + topic, 1).subscribe(topic, 1);
 
-    leavesAtOnce(publisher, publish("loose/" + topic, 1, true, Properties.NONE));
-    waits(publisher, publish(topic, 1, true, Properties.NONE));
+    assertAckIsImmediate(publisher, publish("loose/" + topic, 1, true, Properties.NONE));
+    assertAckWaits(publisher, publish(topic, 1, true, Properties.NONE));
   }
 
   @EachVersion
-  void an_ack_waits_for_those_before_it(ProtocolVersion version) {
+  void an_ack_waits_for_earlier_acks(ProtocolVersion version) {
     MqttSocket publisher = clients.connected(version);
     String strict = clients.topic();
     String loose = "loose/" + strict;
@@ -357,7 +366,7 @@ class AckLevelTest {
   }
 
   @Test
-  void within_the_receive_maximum_a_client_goes_on_for_ever() {
+  void a_client_within_the_receive_maximum_can_publish_indefinitely() {
     MqttSocket publisher = clients.connected(MQTT_5);
     String strict = clients.topic();
     String loose = "loose/" + strict;
@@ -376,7 +385,7 @@ class AckLevelTest {
   }
 
   @EachVersion
-  void more_than_the_receive_maximum_ahead_of_the_store_is_read_when_it_has_room(
+  void early_acked_messages_beyond_the_receive_maximum_are_read_as_the_store_catches_up(
       ProtocolVersion version) {
     MqttSocket publisher = clients.connected(version);
     String topic = "loose/" + clients.topic();
@@ -395,7 +404,7 @@ class AckLevelTest {
   // What happens to the message
 
   @EachVersion
-  void a_message_takes_the_same_way_at_every_level(ProtocolVersion version) {
+  void a_message_takes_the_same_path_at_every_level(ProtocolVersion version) {
     String topic = "loose/" + clients.topic();
     String id = clients.id();
     MqttSocket offline = clients.open(version);
@@ -440,7 +449,8 @@ class AckLevelTest {
   }
 
   @EachVersion
-  void what_the_store_refuses_after_its_ack_is_counted_as_dropped(ProtocolVersion version) {
+  void a_message_that_the_store_refuses_after_the_ack_is_counted_as_dropped(
+      ProtocolVersion version) {
     String topic = "loose/" + clients.topic();
     fill(topic);
     MqttSocket publisher = clients.connected(version, options -> options.persistent());
@@ -462,7 +472,7 @@ class AckLevelTest {
     clients.connected(MQTT_3_1_1).publish(topic, "1", 1).publish(topic, "2", 1);
   }
 
-  private MqttSocket over(int listener, ProtocolVersion version) throws IOException {
+  private MqttSocket connectToListener(int listener, ProtocolVersion version) throws IOException {
     MqttSocket socket = clients.over(Link.tcp(inMemory.listener(listener)), version);
     socket.connect(clients.id());
     return socket;
@@ -479,7 +489,8 @@ class AckLevelTest {
         false, qos, true, topic, packetId, Properties.NONE, "x".getBytes(UTF_8));
   }
 
-  private static Packet.Publish asking(String topic, int qos, boolean retain, String... levels) {
+  private static Packet.Publish requestingLevel(
+      String topic, int qos, boolean retain, String... levels) {
     Properties.Builder properties = Properties.builder().addUser("other", "persisted");
     for (String level : levels) {
       properties.addUser("relais-ack", level);
@@ -488,7 +499,7 @@ class AckLevelTest {
   }
 
   private static String level(MqttSocket publisher, Packet.Publish publish) {
-    List<String> levels = levels(answer(publisher, publish));
+    List<String> levels = levels(ackProperties(publisher, publish));
     assertThat(levels).hasSize(1);
     return levels.getFirst();
   }
@@ -502,7 +513,7 @@ class AckLevelTest {
 
   /// Publishes a message, completes its QoS exchange, and returns the properties of the PUBACK or
   /// PUBREC.
-  private static Properties answer(MqttSocket publisher, Packet.Publish publish) {
+  private static Properties ackProperties(MqttSocket publisher, Packet.Publish publish) {
     publisher.send(publish);
     if (publish.qos() == 1) {
       Packet.Puback ack = publisher.expect(Packet.Puback.class);
@@ -515,14 +526,14 @@ class AckLevelTest {
     return ack.properties();
   }
 
-  private static void leavesAtOnce(MqttSocket publisher, Packet.Publish publish) {
+  private static void assertAckIsImmediate(MqttSocket publisher, Packet.Publish publish) {
     publisher.sendTogether(publish, PING);
     publisher.expectAck(firstAck(publish), publish.packetId());
     publisher.expect(Packet.Pingresp.class);
     complete(publisher, publish);
   }
 
-  private static void waits(MqttSocket publisher, Packet.Publish publish) {
+  private static void assertAckWaits(MqttSocket publisher, Packet.Publish publish) {
     publisher.sendTogether(publish, PING);
     publisher.expect(Packet.Pingresp.class);
     publisher.expectAck(firstAck(publish), publish.packetId());

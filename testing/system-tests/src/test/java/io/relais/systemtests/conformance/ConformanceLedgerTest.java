@@ -33,7 +33,7 @@ class ConformanceLedgerTest {
   }
 
   @Test
-  void every_mark_and_every_annotation_names_a_statement() {
+  void every_code_reference_and_every_annotation_names_a_statement() {
     List<String> unknown = new ArrayList<>();
     ledger.tests.forEach(
         (id, places) -> {
@@ -55,7 +55,7 @@ class ConformanceLedgerTest {
   }
 
   @Test
-  void every_annotation_stands_on_a_test() {
+  void every_annotation_is_on_a_test_method() {
     assertThat(ledger.notTests).as("methods with @Conforms that JUnit does not run").isEmpty();
   }
 
@@ -70,7 +70,7 @@ class ConformanceLedgerTest {
   }
 
   @Test
-  void what_is_listed_as_missing_is_missing() {
+  void statements_listed_as_missing_have_no_test() {
     SortedSet<String> stale = new TreeSet<>(ledger.missing);
     stale.removeAll(ledger.untested());
 
@@ -78,7 +78,7 @@ class ConformanceLedgerTest {
   }
 
   @Test
-  void waivers_stand_only_where_no_test_can_show_the_statement() {
+  void only_untestable_statements_have_waivers() {
     List<String> wrong = new ArrayList<>();
     ledger.waivers.forEach(
         (id, reason) -> {
@@ -98,7 +98,7 @@ class ConformanceLedgerTest {
   }
 
   @Test
-  void the_page_in_the_tree_is_the_one_that_the_ledger_writes() {
+  void the_conformance_page_is_up_to_date() {
     String page = Files.exists(ledger.page()) ? Ledger.read(ledger.page()) : "";
 
     assertThat(page)

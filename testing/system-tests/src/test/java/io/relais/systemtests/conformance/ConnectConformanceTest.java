@@ -66,7 +66,7 @@ class ConnectConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-3.1.0-1", "v3:MQTT-3.1.0-1", "MQTT-3.14.0-1"})
-  void a_connection_that_begins_with_another_packet_is_closed_without_a_word(
+  void a_connection_that_does_not_begin_with_connect_is_closed_without_a_response(
       ProtocolVersion version, Clients clients) {
     List<MqttSocket> sockets =
         List.of(
@@ -100,7 +100,7 @@ class ConnectConformanceTest {
 
   @Test
   @Conforms("MQIsdp-1")
-  void name_and_level_have_to_agree(Clients clients) {
+  void protocol_name_and_level_must_match(Clients clients) {
     MqttSocket oldName = clients.open(MQTT_3_1_1);
     MqttSocket newName = clients.open(MQTT_3_1);
 
@@ -237,7 +237,7 @@ class ConnectConformanceTest {
 
   @Test
   @Conforms("MQTT-3.1.2-19")
-  void in_5_0_a_password_may_stand_alone(Clients clients) {
+  void in_5_0_a_password_needs_no_user_name(Clients clients) {
     MqttSocket socket = clients.open(MQTT_5);
 
     Packet.Connack connack = socket.connect(clients.id(), options -> options.password("alone"));
@@ -257,7 +257,7 @@ class ConnectConformanceTest {
 
   @Test
   @Conforms("MQIsdp-7")
-  void in_3_1_unused_connect_flags_are_not_looked_at(Clients clients) {
+  void in_3_1_unused_connect_flags_are_ignored(Clients clients) {
     MqttSocket reserved = clients.open(MQTT_3_1);
     MqttSocket will = clients.open(MQTT_3_1);
 
@@ -412,7 +412,7 @@ class ConnectConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-3.1.4-6", "v3:MQTT-3.1.4-5"})
-  void what_follows_a_refused_connect_is_not_processed(ProtocolVersion version, Clients clients) {
+  void packets_after_a_refused_connect_are_not_processed(ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(version).subscribe(topic, 0);
     MqttSocket refused = clients.open(version);
@@ -450,7 +450,7 @@ class ConnectConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.1.3-6", "MQTT-3.1.3-7", "MQTT-3.2.2-16"})
-  void clients_without_an_id_are_given_ids_that_nobody_else_has(Clients clients) {
+  void clients_without_an_id_are_assigned_unique_ids(Clients clients) {
     Set<String> assigned = new HashSet<>();
 
     for (int i = 0; i < 200; i++) {
@@ -463,7 +463,7 @@ class ConnectConformanceTest {
 
   @Test
   @Conforms("MQTT-3.1.3-7")
-  void an_assigned_id_finds_its_session_again(Clients clients) {
+  void a_session_can_be_resumed_with_its_assigned_id(Clients clients) {
     MqttSocket first = clients.open(MQTT_5);
     String assigned =
         first
@@ -501,7 +501,7 @@ class ConnectConformanceTest {
 
   @Test
   @Conforms({"v3:MQTT-3.1.3-8", "v3:MQTT-3.2.2-4", "v3:MQTT-3.2.2-5"})
-  void an_empty_id_with_a_session_to_keep_is_refused_in_3_1_1(Clients clients) {
+  void an_empty_id_with_a_persistent_session_is_refused_in_3_1_1(Clients clients) {
     MqttSocket socket = clients.open(MQTT_3_1_1);
 
     socket.sendConnect("", options -> options.resuming());
@@ -548,7 +548,7 @@ class ConnectConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.1.2-28", "MQTT-4.12.0-6"})
-  void a_connack_has_nothing_that_was_not_asked_for(Clients clients) {
+  void a_connack_has_no_unrequested_properties(Clients clients) {
     Packet.Connack plain = clients.open(MQTT_5).connect(clients.id());
     Packet.Connack zero =
         clients
@@ -579,7 +579,8 @@ class ConnectConformanceTest {
 
   @EachVersion
   @Conforms("MQIsdp-16")
-  void packets_sent_before_connack_came_are_handled(ProtocolVersion version, Clients clients) {
+  void packets_sent_before_the_connack_arrives_are_handled(
+      ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket socket = clients.open(version);
 
@@ -640,7 +641,7 @@ class ConnectConformanceTest {
 
   @Test
   @Conforms("MQTT-3.15.2-1")
-  void a_reason_that_auth_cannot_have_is_refused(Clients clients) {
+  void an_invalid_auth_reason_code_is_refused(Clients clients) {
     MqttSocket socket = clients.connected(MQTT_5);
 
     socket.send("f0 02 01 00");
@@ -669,7 +670,7 @@ class ConnectConformanceTest {
 
   @Test
   @Conforms("MQIsdp-21")
-  void a_bridge_may_have_its_state_under_sys(Clients clients) {
+  void a_bridge_may_publish_its_state_under_sys(Clients clients) {
     String state = "$SYS/broker/connection/" + clients.id() + "/state";
     MqttSocket bridge =
         clients.connected(MQTT_3_1_1, options -> options.bridge().will(state, "0", 1, true));

@@ -95,7 +95,7 @@ class ErrorsConformanceTest {
 
   @Test
   @Conforms("MQIsdp-9")
-  void low_bits_of_the_first_byte_are_not_looked_at_in_3_1(Clients clients) {
+  void low_bits_of_the_first_byte_are_ignored_in_3_1(Clients clients) {
     MqttSocket socket = clients.connected(MQTT_3_1);
 
     socket.send("c1 00").send("4f 02 0001").send("c8 00");
@@ -106,7 +106,7 @@ class ErrorsConformanceTest {
 
   @Test
   @Conforms("MQIsdp-10")
-  void pubrel_subscribe_and_unsubscribe_may_be_repeats_in_3_1(Clients clients) {
+  void pubrel_subscribe_and_unsubscribe_may_have_the_dup_flag_in_3_1(Clients clients) {
     MqttSocket socket = clients.connected(MQTT_3_1);
     byte[] topic = clients.topic().getBytes(UTF_8);
 
@@ -122,7 +122,7 @@ class ErrorsConformanceTest {
 
   @EachVersion
   @Conforms({"v3:MQTT-4.8.0-1", "MQTT-4.13.1-1", "MQTT-3.14.4-2"})
-  void packets_that_only_servers_send_end_the_connection_and_no_other(
+  void server_only_packets_close_only_the_connection_that_sent_them(
       ProtocolVersion version, Clients clients) {
     MqttSocket other = clients.connected(version);
 
@@ -148,14 +148,14 @@ class ErrorsConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.4.2-1", "MQTT-3.5.2-1", "MQTT-3.6.2-1", "MQTT-3.7.2-1"})
-  void reasons_that_an_ack_cannot_have_are_refused(Clients clients) {
+  void invalid_reason_codes_in_acks_are_refused(Clients clients) {
     refused(MQTT_5, clients, "40 03 0001 01", "50 03 0001 01", "62 03 0001 01", "70 03 0001 01");
     refused(MQTT_5, clients, "40 03 0001 92", "62 03 0001 87", "70 03 0001 80");
   }
 
   @Test
   @Conforms({"MQTT-3.14.2-1", "MQTT-4.13.1-1"})
-  void a_reason_that_disconnect_cannot_have_is_refused_and_the_will_is_published(Clients clients) {
+  void an_invalid_disconnect_reason_code_is_refused_and_the_will_is_published(Clients clients) {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 1);
     MqttSocket socket = clients.connected(MQTT_5, options -> options.will(topic, "gone", 1, false));
@@ -168,7 +168,7 @@ class ErrorsConformanceTest {
 
   @Test
   @Conforms("MQTT-4.13.2-1")
-  void a_client_that_says_it_ends_with_an_error_is_closed_and_its_will_is_published(
+  void a_disconnect_with_an_error_code_closes_the_connection_and_publishes_the_will(
       Clients clients) {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 1);
@@ -182,7 +182,7 @@ class ErrorsConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-3.14.4-1", "v3:MQTT-3.14.4-2"})
-  void what_follows_a_disconnect_is_not_processed(ProtocolVersion version, Clients clients) {
+  void packets_after_a_disconnect_are_not_processed(ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(version).subscribe(topic, 0);
     MqttSocket socket = clients.connected(version);
@@ -210,7 +210,7 @@ class ErrorsConformanceTest {
 
   @Test
   @Conforms("MQTT-4.13.1-1")
-  void a_property_that_belongs_to_another_packet_or_stands_twice_is_refused(Clients clients) {
+  void a_property_that_belongs_to_another_packet_or_appears_twice_is_refused(Clients clients) {
     List<Bytes> wrong =
         List.of(
             new Bytes().raw("01 00 01 00"), // Payload Format Indicator twice

@@ -82,7 +82,7 @@ class FlowConformanceTest {
 
   @Test
   @Conforms({"MQTT-4.9.0-3", "MQTT-3.3.4-10"})
-  void a_full_window_holds_up_nothing_else(Clients clients) {
+  void a_full_window_does_not_block_other_packets(Clients clients) {
     String topic = clients.topic();
     MqttSocket subscriber = withWindow(clients, 1).subscribe(topic, 2);
     MqttSocket publisher = clients.connected(MQTT_5);
@@ -152,7 +152,7 @@ class FlowConformanceTest {
 
   @Test
   @Conforms("MQTT-3.2.2-15")
-  void a_packet_larger_than_the_server_takes_ends_the_connection(Clients clients) {
+  void a_packet_above_the_server_maximum_ends_the_connection(Clients clients) {
     MqttSocket socket = clients.open(MQTT_5);
     long maximum =
         socket
@@ -246,7 +246,7 @@ class FlowConformanceTest {
 
   /// Publishes twice to each of ten topics, and returns the aliases that the subscriber received.
   /// Also checks that each message has the right topic.
-  private static List<Integer> aliasesToward(Clients clients, MqttSocket subscriber) {
+  private static List<Integer> aliasesSentTo(Clients clients, MqttSocket subscriber) {
     String topic = clients.topic();
     subscriber.subscribe(topic + "/#", 0);
     MqttSocket publisher = clients.connected(MQTT_5);
@@ -271,21 +271,21 @@ class FlowConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.1.2-26", "MQTT-3.3.2-11", "MQTT-3.3.2-8"})
-  void aliases_of_the_server_stay_within_what_the_client_takes(Clients clients) {
+  void server_aliases_stay_within_the_client_maximum(Clients clients) {
     MqttSocket subscriber =
         clients.connected(MQTT_5, options -> options.property(Property.TOPIC_ALIAS_MAXIMUM, 2));
 
-    assertThat(aliasesToward(clients, subscriber)).allMatch(alias -> alias == 1 || alias == 2);
+    assertThat(aliasesSentTo(clients, subscriber)).allMatch(alias -> alias == 1 || alias == 2);
   }
 
   @Test
   @Conforms("MQTT-3.1.2-27")
-  void a_client_that_takes_no_aliases_gets_none(Clients clients) {
+  void a_client_that_accepts_no_aliases_gets_none(Clients clients) {
     MqttSocket absent = clients.connected(MQTT_5);
     MqttSocket zero =
         clients.connected(MQTT_5, options -> options.property(Property.TOPIC_ALIAS_MAXIMUM, 0));
 
-    assertThat(aliasesToward(clients, absent)).isEmpty();
-    assertThat(aliasesToward(clients, zero)).isEmpty();
+    assertThat(aliasesSentTo(clients, absent)).isEmpty();
+    assertThat(aliasesSentTo(clients, zero)).isEmpty();
   }
 }

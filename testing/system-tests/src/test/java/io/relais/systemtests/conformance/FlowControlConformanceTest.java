@@ -80,7 +80,7 @@ class FlowControlConformanceTest {
 
   @Test
   @Conforms("MQTT-4.9.0-2")
-  void acks_out_of_order_make_room_too(Clients clients) {
+  void out_of_order_acks_also_free_in_flight_slots(Clients clients) {
     for (UnaryOperator<Connecting> kind : bothKinds(3)) {
       String topic = clients.topic();
       MqttSocket subscriber = clients.connected(MQTT_5, kind).subscribe(topic, 1);
@@ -103,7 +103,7 @@ class FlowControlConformanceTest {
 
   @Test
   @Conforms({"MQTT-4.9.0-2", "MQTT-3.3.4-9"})
-  void a_message_of_qos_2_holds_its_place_until_pubcomp(Clients clients) {
+  void a_qos_2_message_holds_its_in_flight_slot_until_pubcomp(Clients clients) {
     for (UnaryOperator<Connecting> kind : bothKinds(1)) {
       String topic = clients.topic();
       MqttSocket subscriber = clients.connected(MQTT_5, kind).subscribe(topic, 2);
@@ -121,7 +121,7 @@ class FlowControlConformanceTest {
 
   @Test
   @Conforms({"MQTT-4.9.0-2", "MQTT-4.3.3-4"})
-  void a_pubrec_that_refuses_makes_room_at_once(Clients clients) {
+  void a_pubrec_with_an_error_frees_the_slot_at_once(Clients clients) {
     for (UnaryOperator<Connecting> kind : bothKinds(1)) {
       String topic = clients.topic();
       MqttSocket subscriber = clients.connected(MQTT_5, kind).subscribe(topic, 2);
@@ -137,7 +137,7 @@ class FlowControlConformanceTest {
 
   @Test
   @Conforms({"MQTT-4.9.0-3", "MQTT-3.3.4-10"})
-  void with_a_full_window_everything_else_goes_on(Clients clients) {
+  void other_traffic_continues_while_the_window_is_full(Clients clients) {
     for (UnaryOperator<Connecting> kind : bothKinds(1)) {
       String topic = clients.topic();
       String other = clients.topic();
@@ -161,7 +161,7 @@ class FlowControlConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.3.4-9", "MQTT-4.9.0-1"})
-  void what_is_sent_again_counts_as_well(Clients clients) {
+  void resent_messages_count_against_the_receive_maximum(Clients clients) {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket before = clients.open(MQTT_5);
@@ -192,7 +192,7 @@ class FlowControlConformanceTest {
 
   @Test
   @Conforms({"MQTT-4.9.0-1", "MQTT-2.2.1-4", "MQTT-4.3.2-1"})
-  void messages_on_their_way_have_ids_of_their_own(Clients clients) {
+  void in_flight_messages_have_distinct_packet_ids(Clients clients) {
     for (UnaryOperator<Connecting> kind : bothKinds(50)) {
       String topic = clients.topic();
       MqttSocket subscriber = clients.connected(MQTT_5, kind).subscribe(topic, 2);
@@ -213,7 +213,7 @@ class FlowControlConformanceTest {
 
   @Test
   @Conforms("MQTT-3.3.4-7")
-  void pubcomp_makes_room_for_the_client_again(Clients clients) {
+  void pubcomp_frees_a_slot_for_the_publishing_client(Clients clients) {
     MqttSocket socket = clients.open(MQTT_5);
     int receiveMaximum =
         socket.connect(clients.id()).properties().intValue(Property.RECEIVE_MAXIMUM, 65_535);

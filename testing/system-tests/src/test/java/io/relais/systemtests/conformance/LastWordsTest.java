@@ -33,7 +33,7 @@ class LastWordsTest {
 
   @Test
   @Conforms({"MQTT-3.14.4-3", "v3:MQTT-3.14.4-3"})
-  void all_that_a_client_said_before_it_closed_is_handled(Clients clients) {
+  void all_packets_sent_before_the_close_are_handled(Clients clients) {
     String topic = clients.topic();
     MqttSocket other = clients.connected(MQTT_5).subscribe(topic + "/+", 0);
     for (int round = 0; round < 40; round++) {
@@ -58,7 +58,8 @@ class LastWordsTest {
   }
 
   @Test
-  void a_client_that_closes_its_sending_half_gets_its_answers(Clients clients) throws IOException {
+  void a_client_that_half_closes_its_connection_gets_its_responses(Clients clients)
+      throws IOException {
     try (Socket socket = open(clients, 60)) {
       write(
           socket,
@@ -74,7 +75,8 @@ class LastWordsTest {
 
   @Test
   @Conforms({"MQTT-3.1.2-22", "v3:MQTT-3.1.2-24"})
-  void a_packet_that_never_ends_is_no_sign_of_life(Clients clients) throws IOException {
+  void an_unfinished_packet_does_not_reset_the_keep_alive_timer(Clients clients)
+      throws IOException {
     try (Socket socket = open(clients, 1)) {
       socket.getOutputStream().write(new byte[] {0x30, (byte) 0xFF, 0x7F, 0, 1, 'a'});
       assertThat(socket.getInputStream().readNBytes(4)).startsWith(0x20);

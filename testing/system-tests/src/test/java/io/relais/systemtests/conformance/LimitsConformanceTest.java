@@ -56,7 +56,7 @@ class LimitsConformanceTest {
 
   @Test
   @Conforms("MQTT-3.2.2-18")
-  void without_aliases_announced_none_is_accepted() {
+  void aliases_are_refused_if_the_server_announces_none() {
     MqttSocket socket = clients.open(MQTT_5);
     Packet.Connack connack = socket.connect(clients.id(), options -> options.keepAlive(2));
     assertThat(connack.properties().intValue(Property.TOPIC_ALIAS_MAXIMUM, 0)).isZero();
@@ -76,7 +76,7 @@ class LimitsConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.1.2-21", "MQTT-3.1.2-22"})
-  void the_keep_alive_that_the_server_announces_is_the_one_that_counts() {
+  void the_server_keep_alive_overrides_the_client_keep_alive() {
     MqttSocket socket = clients.open(MQTT_5);
 
     Packet.Connack connack = socket.connect(clients.id(), options -> options.keepAlive(600));
@@ -88,7 +88,7 @@ class LimitsConformanceTest {
 
   @Test
   @Conforms("MQTT-3.3.4-7")
-  void a_window_of_3_is_announced_and_held() {
+  void a_receive_maximum_of_3_is_announced_and_enforced() {
     MqttSocket socket = clients.open(MQTT_5);
     Packet.Connack connack = socket.connect(clients.id(), options -> options.keepAlive(2));
     assertThat(connack.properties().intValue(Property.RECEIVE_MAXIMUM, 0)).isEqualTo(3);
@@ -121,7 +121,7 @@ class LimitsConformanceTest {
 
   @Test
   @Conforms("MQTT-3.1.2-28")
-  void response_information_is_given_to_those_who_ask_for_it() {
+  void response_information_is_sent_only_on_request() {
     Packet.Connack requested =
         clients
             .open(MQTT_5)

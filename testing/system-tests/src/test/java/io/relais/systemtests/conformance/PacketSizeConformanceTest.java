@@ -32,7 +32,7 @@ class PacketSizeConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.1.2-24", "MQTT-3.1.2-25"})
-  void what_is_too_large_for_a_client_is_left_out_and_the_rest_arrives(Clients clients) {
+  void messages_too_large_for_a_client_are_skipped_and_the_rest_arrive(Clients clients) {
     String topic = clients.topic();
     MqttSocket limited =
         clients.connected(MQTT_5, PacketSizeConformanceTest::small).subscribe(topic, 2);
@@ -69,7 +69,7 @@ class PacketSizeConformanceTest {
 
   @Test
   @Conforms("MQTT-3.1.2-24")
-  void properties_and_subscription_identifiers_count(Clients clients) {
+  void properties_and_subscription_identifiers_count_toward_the_packet_size(Clients clients) {
     String topic = clients.topic();
     MqttSocket limited = clients.connected(MQTT_5, PacketSizeConformanceTest::small);
     limited.subscribe(
@@ -89,7 +89,7 @@ class PacketSizeConformanceTest {
 
   @Test
   @Conforms("MQTT-3.1.2-25")
-  void what_is_left_out_takes_no_place_in_the_window(Clients clients) {
+  void a_skipped_message_occupies_no_in_flight_slot(Clients clients) {
     String topic = clients.topic();
     MqttSocket limited =
         clients.connected(MQTT_5, options -> small(options).property(Property.RECEIVE_MAXIMUM, 1));
@@ -107,7 +107,7 @@ class PacketSizeConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.1.2-25", "MQTT-3.1.2-24"})
-  void what_was_left_out_counts_as_delivered(Clients clients) {
+  void a_skipped_message_counts_as_delivered(Clients clients) {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket before = clients.open(MQTT_5);
@@ -135,7 +135,7 @@ class PacketSizeConformanceTest {
 
   @Test
   @Conforms("MQTT-3.1.2-24")
-  void a_retained_message_that_is_too_large_is_left_out(Clients clients) {
+  void a_retained_message_that_is_too_large_is_skipped(Clients clients) {
     String topic = clients.topic();
     MqttSocket publisher =
         clients
@@ -175,7 +175,7 @@ class PacketSizeConformanceTest {
 
   @Test
   @Conforms("MQTT-3.1.2-24")
-  void a_client_that_takes_no_connack_is_not_left_waiting(Clients clients) {
+  void the_connection_is_closed_if_the_connack_exceeds_the_client_maximum(Clients clients) {
     MqttSocket socket = clients.open(MQTT_5);
 
     socket.sendConnect(clients.id(), options -> options.property(Property.MAXIMUM_PACKET_SIZE, 5L));

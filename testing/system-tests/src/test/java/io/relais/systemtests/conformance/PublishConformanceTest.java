@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class PublishConformanceTest {
   @EachVersion
   @Conforms({"MQTT-3.3.4-1", "v3:MQTT-3.3.4-1"})
-  void the_answer_depends_on_the_qos(ProtocolVersion version, Clients clients) {
+  void the_acknowledgement_depends_on_the_qos(ProtocolVersion version, Clients clients) {
     MqttSocket socket = clients.connected(version);
     String topic = clients.topic();
 
@@ -115,7 +115,7 @@ class PublishConformanceTest {
 
   @EachVersion
   @Conforms("v3:MQTT-3.3.1-7")
-  void a_retained_message_of_qos_0_drives_out_the_one_before(
+  void a_retained_qos_0_message_replaces_the_previous_retained_message(
       ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     clients
@@ -163,7 +163,7 @@ class PublishConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-3.3.1-6", "v3:MQTT-3.3.1-10"})
-  void an_empty_retained_message_is_delivered_and_erases_the_one_that_was_kept(
+  void an_empty_retained_message_is_delivered_and_clears_the_retained_message(
       ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket publisher = clients.connected(version).publishRetained(topic, "kept", 1);
@@ -180,7 +180,7 @@ class PublishConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-3.3.1-7", "v3:MQTT-3.3.1-11"})
-  void an_empty_message_is_never_kept(ProtocolVersion version, Clients clients) {
+  void an_empty_message_is_never_retained(ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     clients.connected(version).publishRetained(topic, "", 1);
 
@@ -280,7 +280,7 @@ class PublishConformanceTest {
 
   @SinceVersion311
   @Conforms({"MQTT-1.5.4-3", "v3:MQTT-1.5.3-3"})
-  void u_feff_is_a_character_like_others(ProtocolVersion version, Clients clients) {
+  void u_feff_is_treated_as_an_ordinary_character(ProtocolVersion version, Clients clients) {
     String plain = clients.topic();
     String marked = "\uFEFF" + plain;
     MqttSocket toPlain = clients.connected(version).subscribe(plain, 0);
@@ -421,7 +421,7 @@ class PublishConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.3.2-13", "MQTT-3.3.2-19", "MQTT-1.5.7-1"})
-  void strings_among_the_properties_have_to_be_utf_8(Clients clients) {
+  void string_properties_must_be_utf_8(Clients clients) {
     for (byte[] bad : Raw.NOT_UTF8) {
       refusedWith(clients, new Bytes().u8(Property.RESPONSE_TOPIC.id()).binary(bad));
       refusedWith(clients, new Bytes().u8(Property.CONTENT_TYPE.id()).binary(bad));
@@ -432,7 +432,7 @@ class PublishConformanceTest {
 
   @Test
   @Conforms("MQTT-1.5.4-2")
-  void strings_among_the_properties_hold_no_u_0000(Clients clients) {
+  void string_properties_must_not_contain_u_0000(Clients clients) {
     refusedWith(clients, new Bytes().u8(Property.CONTENT_TYPE.id()).binary(Raw.WITH_NUL));
     refusedWith(
         clients, new Bytes().u8(Property.USER_PROPERTY.id()).string("n").binary(Raw.WITH_NUL));
@@ -453,7 +453,7 @@ class PublishConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.3.4-3", "MQTT-3.3.4-4", "MQTT-3.3.4-5"})
-  void the_identifiers_of_all_matching_subscriptions_come_along(Clients clients) {
+  void the_identifiers_of_all_matching_subscriptions_are_delivered(Clients clients) {
     String topic = clients.topic();
     MqttSocket subscriber = clients.connected(MQTT_5);
     subscriber.subscribe(identifier(1), MqttSocket.subscription(topic + "/#", 1));

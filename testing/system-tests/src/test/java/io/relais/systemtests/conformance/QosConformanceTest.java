@@ -30,11 +30,12 @@ import org.junit.jupiter.api.Test;
 /// Tests the QoS 1 and 2 flows in both directions, resending, and message order.
 @AgainstBroker
 class QosConformanceTest {
-  private static final int HELD = 10;
+  private static final int IN_FLIGHT = 10;
 
   @EachVersion
   @Conforms({"MQTT-4.3.2-4", "v3:MQTT-4.3.2-2", "MQTT-2.2.1-5", "v3:MQTT-2.3.1-6", "MQTT-4.3.2-5"})
-  void after_its_puback_an_id_is_a_new_message(ProtocolVersion version, Clients clients) {
+  void after_puback_the_same_packet_id_starts_a_new_message(
+      ProtocolVersion version, Clients clients) {
     Transcript.of(
             """
             A> CONNECT id={id}
@@ -64,7 +65,7 @@ class QosConformanceTest {
     "v3:MQTT-2.3.1-6",
     "MQIsdp-11"
   })
-  void a_repeat_before_pubrel_is_no_second_message_and_after_pubcomp_it_is(
+  void a_repeated_publish_is_a_duplicate_before_pubrel_and_a_new_message_after_pubcomp(
       ProtocolVersion version, Clients clients) {
     Transcript.of(
             """
@@ -105,19 +106,19 @@ class QosConformanceTest {
     "MQTT-4.3.3-1",
     "MQTT-4.3.3-2"
   })
-  void deliveries_that_wait_for_their_acks_have_ids_of_their_own(
+  void unacknowledged_deliveries_have_distinct_packet_ids(
       ProtocolVersion version, Clients clients) {
     for (int qos = 1; qos <= 2; qos++) {
       String topic = clients.topic();
       MqttSocket subscriber = clients.connected(version).subscribe(topic, qos);
       MqttSocket publisher = clients.connected(version);
 
-      for (int i = 0; i < HELD; i++) {
+      for (int i = 0; i < IN_FLIGHT; i++) {
         publisher.publish(topic, "x", 2);
       }
 
       List<Integer> ids = new ArrayList<>();
-      for (int i = 0; i < HELD; i++) {
+      for (int i = 0; i < IN_FLIGHT; i++) {
         Packet.Publish message = subscriber.expectPublish();
         assertThat(message.qos()).isEqualTo(qos);
         assertThat(message.dup()).isFalse();
@@ -157,7 +158,7 @@ class QosConformanceTest {
 
   @Test
   @Conforms("MQTT-4.3.3-4")
-  void a_pubrec_that_only_remarks_is_answered_by_pubrel(Clients clients) {
+  void a_pubrec_with_a_non_error_reason_is_answered_by_pubrel(Clients clients) {
     String topic = clients.topic();
     MqttSocket subscriber = clients.connected(MQTT_5).subscribe(topic, 2);
     clients.connected(MQTT_5).publish(topic, "x", 2);
@@ -180,7 +181,7 @@ class QosConformanceTest {
     "v3:MQTT-4.6.0-1",
     "MQTT-4.6.0-1"
   })
-  void what_was_not_acknowledged_is_sent_again_with_dup_in_order_when_the_client_returns(
+  void unacknowledged_messages_are_resent_in_order_with_dup_after_a_reconnect(
       ProtocolVersion version, Clients clients) {
     for (int qos = 1; qos <= 2; qos++) {
       String topic = clients.topic();
@@ -190,7 +191,7 @@ class QosConformanceTest {
       first.subscribe(topic, qos);
       MqttSocket publisher = clients.connected(version);
       List<Packet.Publish> sent = new ArrayList<>();
-      for (int i = 0; i < HELD; i++) {
+      for (int i = 0; i < IN_FLIGHT; i++) {
         publisher.publish(topic, String.valueOf(i), qos);
         sent.add(first.expectPublish());
       }
@@ -211,7 +212,7 @@ class QosConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-4.3.2-3", "v3:MQTT-4.3.2-1"})
-  void what_was_acknowledged_is_not_sent_again(ProtocolVersion version, Clients clients) {
+  void acknowledged_messages_are_not_sent_again(ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket first = clients.open(version);
@@ -256,7 +257,7 @@ class QosConformanceTest {
 
   @EachVersion
   @Conforms({"v3:MQTT-4.1.0-1", "v3:MQTT-4.3.3-2", "MQTT-4.3.3-10"})
-  void a_publisher_may_finish_its_qos_2_flow_after_it_returns(
+  void a_publisher_may_finish_its_qos_2_flow_after_a_reconnect(
       ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     String id = clients.id();
@@ -383,7 +384,7 @@ class QosConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.4.2-1", "MQTT-3.5.2-1", "MQTT-3.6.2-1"})
-  void acks_have_the_reasons_of_their_tables(Clients clients) {
+  void acks_use_only_the_reason_codes_allowed_for_their_packet_type(Clients clients) {
     String topic = clients.topic();
     MqttSocket subscriber = clients.connected(MQTT_5).subscribe(topic, 2);
     MqttSocket publisher = clients.connected(MQTT_5);
@@ -408,11 +409,11 @@ class QosConformanceTest {
       MqttSocket publisher = clients.connected(version);
 
       publisher.sendTogether(
-          IntStream.rangeClosed(1, HELD)
+          IntStream.rangeClosed(1, IN_FLIGHT)
               .mapToObj(id -> publishing(topic, "x", q, id))
               .toArray(Packet[]::new));
 
-      for (int id = 1; id <= HELD; id++) {
+      for (int id = 1; id <= IN_FLIGHT; id++) {
         publisher.expectAck(qos == 1 ? PacketType.PUBACK : PacketType.PUBREC, id);
       }
     }
@@ -425,7 +426,7 @@ class QosConformanceTest {
     MqttSocket subscriber = clients.connected(version).subscribe(topic, 2);
     MqttSocket publisher = clients.connected(version);
     List<Integer> ids = new ArrayList<>();
-    for (int i = 0; i < HELD; i++) {
+    for (int i = 0; i < IN_FLIGHT; i++) {
       publisher.publish(topic, "x", 2);
       ids.add(subscriber.expectPublish().packetId());
     }
@@ -450,22 +451,22 @@ class QosConformanceTest {
       MqttSocket publisher = clients.connected(version);
 
       // Send in batches of 10 messages, so that neither side needs a larger in-flight window.
-      for (int from = 0; from < count; from += HELD) {
+      for (int from = 0; from < count; from += IN_FLIGHT) {
         List<Packet> window = new ArrayList<>();
-        for (int i = from; i < from + HELD; i++) {
+        for (int i = from; i < from + IN_FLIGHT; i++) {
           window.add(publishing(topic, String.valueOf(i), qos, qos == 0 ? 0 : i + 1));
         }
         publisher.sendTogether(window.toArray(Packet[]::new));
-        for (int i = from; qos > 0 && i < from + HELD; i++) {
+        for (int i = from; qos > 0 && i < from + IN_FLIGHT; i++) {
           publisher.expectAck(qos == 1 ? PacketType.PUBACK : PacketType.PUBREC, i + 1);
           if (qos == 2) {
             publisher.sendPubrel(i + 1);
           }
         }
-        for (int i = from; qos == 2 && i < from + HELD; i++) {
+        for (int i = from; qos == 2 && i < from + IN_FLIGHT; i++) {
           publisher.expectAck(PacketType.PUBCOMP, i + 1);
         }
-        for (int i = from; i < from + HELD; i++) {
+        for (int i = from; i < from + IN_FLIGHT; i++) {
           assertThat(text(subscriber.receive())).isEqualTo(String.valueOf(i));
         }
       }
@@ -511,7 +512,7 @@ class QosConformanceTest {
 
   @Test
   @Conforms("MQTT-4.3.3-4")
-  void a_pubrec_that_refuses_gets_no_pubrel(Clients clients) {
+  void a_refusing_pubrec_for_an_unknown_id_gets_no_pubrel(Clients clients) {
     MqttSocket subscriber = clients.connected(MQTT_5);
 
     subscriber.send(new Packet.Pubrec(4242, ReasonCode.QUOTA_EXCEEDED, Properties.NONE));

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 class SessionConformanceTest {
   /// Creates a persistent session with a QoS 1 subscription, disconnects, and returns the client
   /// id.
-  private static String leftSession(ProtocolVersion version, Clients clients, String topic) {
+  private static String createOfflineSession(
+      ProtocolVersion version, Clients clients, String topic) {
     String id = clients.id();
     MqttSocket socket = clients.open(version);
     socket.connect(id, options -> options.persistent());
@@ -47,10 +48,10 @@ class SessionConformanceTest {
     "v3:MQTT-3.2.0-1",
     "v3:MQTT-4.1.0-1"
   })
-  void a_kept_session_is_taken_up_with_its_subscriptions_and_backlog(
+  void a_persistent_session_is_resumed_with_its_subscriptions_and_queued_messages(
       ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
-    String id = leftSession(version, clients, topic);
+    String id = createOfflineSession(version, clients, topic);
     MqttSocket publisher = clients.connected(version);
     publisher.publish(topic, "one", 1).publish(topic, "two", 2);
 
@@ -66,9 +67,9 @@ class SessionConformanceTest {
 
   @Test
   @Conforms("MQIsdp-4")
-  void in_3_1_connack_does_not_tell_of_the_session(Clients clients) {
+  void in_3_1_connack_does_not_set_session_present(Clients clients) {
     String topic = clients.topic();
-    String id = leftSession(MQTT_3_1, clients, topic);
+    String id = createOfflineSession(MQTT_3_1, clients, topic);
     clients.connected(MQTT_3_1).publish(topic, "kept", 1);
 
     MqttSocket back = clients.open(MQTT_3_1);
@@ -80,7 +81,8 @@ class SessionConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-3.1.2-6", "v3:MQTT-3.1.2-4", "MQTT-3.2.2-3", "v3:MQTT-3.2.2-3"})
-  void without_a_session_to_take_up_a_new_one_begins(ProtocolVersion version, Clients clients) {
+  void a_new_session_is_created_if_there_is_none_to_resume(
+      ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket socket = clients.open(version);
 
@@ -100,9 +102,9 @@ class SessionConformanceTest {
     "MQTT-3.1.4-4",
     "v3:MQTT-3.1.4-3"
   })
-  void a_clean_start_drops_what_was_kept(ProtocolVersion version, Clients clients) {
+  void a_clean_start_discards_the_stored_session(ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
-    String id = leftSession(version, clients, topic);
+    String id = createOfflineSession(version, clients, topic);
     MqttSocket publisher = clients.connected(version).publish(topic, "kept", 1);
 
     MqttSocket clean = clients.open(version);
@@ -149,7 +151,7 @@ class SessionConformanceTest {
   @SinceVersion311
   @Conforms({"MQTT-3.1.3-2", "v3:MQTT-3.1.3-2"})
   void a_session_is_found_under_its_own_id_only(ProtocolVersion version, Clients clients) {
-    String id = leftSession(version, clients, clients.topic());
+    String id = createOfflineSession(version, clients, clients.topic());
 
     Packet.Connack longer =
         clients.open(version).connect(id + "x", options -> options.persistent());
@@ -181,7 +183,7 @@ class SessionConformanceTest {
 
   @SinceVersion311
   @Conforms({"MQTT-3.1.4-3", "v3:MQTT-3.1.4-2"})
-  void a_session_goes_over_to_the_connection_that_takes_it(
+  void a_takeover_moves_the_session_to_the_new_connection(
       ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     String id = clients.id();
@@ -246,10 +248,10 @@ class SessionConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.3.2-5", "MQTT-3.3.2-6"})
-  void a_message_that_expired_in_the_backlog_is_not_delivered_and_others_tell_what_is_left(
+  void expired_queued_messages_are_dropped_and_others_carry_their_remaining_lifetime(
       Clients clients) {
     String topic = clients.topic();
-    String id = leftSession(MQTT_5, clients, topic);
+    String id = createOfflineSession(MQTT_5, clients, topic);
     MqttSocket publisher = clients.connected(MQTT_5);
     publisher.publish(topic, "short", 1, false, expiry(1));
     publisher.publish(topic, "long", 1, false, expiry(60));
@@ -270,7 +272,7 @@ class SessionConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.3.2-5", "MQTT-3.3.2-6"})
-  void a_retained_message_expires_and_tells_what_is_left(Clients clients) {
+  void retained_messages_expire_and_carry_their_remaining_lifetime(Clients clients) {
     String topic = clients.topic();
     MqttSocket publisher = clients.connected(MQTT_5);
     publisher.publish(topic + "/short", "x", 1, true, expiry(1));

@@ -36,7 +36,7 @@ class SettingsConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.1.2-21", "MQTT-3.2.2-21"})
-  void a_client_without_a_keep_alive_gets_the_servers() {
+  void a_client_without_a_keep_alive_gets_the_server_keep_alive() {
     MqttSocket socket = clients.open(MQTT_5);
 
     Packet.Connack connack = socket.connect(clients.id(), options -> options.keepAlive(0));
@@ -48,7 +48,7 @@ class SettingsConformanceTest {
 
   @Test
   @Conforms("MQTT-3.2.2-22")
-  void a_keep_alive_that_suits_the_server_is_the_clients_own() {
+  void a_keep_alive_within_the_server_limit_is_not_overridden() {
     MqttSocket socket = clients.open(MQTT_5);
 
     Packet.Connack connack = socket.connect(clients.id(), options -> options.keepAlive(1));
@@ -60,7 +60,7 @@ class SettingsConformanceTest {
 
   /// As the setting's description specifies, the value is the prefix followed by the client id.
   @Test
-  void response_information_is_a_prefix_of_the_clients_own() {
+  void response_information_starts_with_the_prefix_and_ends_with_the_client_id() {
     String id = clients.id();
 
     Packet.Connack connack =
@@ -86,7 +86,7 @@ class SettingsConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.2.2-9", "MQTT-3.2.2-11"})
-  void a_maximum_qos_is_announced_and_more_is_refused() {
+  void a_maximum_qos_is_announced_and_a_higher_qos_is_refused() {
     MqttSocket socket = clients.open(MQTT_5);
     Packet.Connack connack = socket.connect(clients.id());
     socket.publish(clients.topic(), "x", 1);
@@ -99,8 +99,7 @@ class SettingsConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-3.2.2-10", "MQTT-3.8.4-7", "v3:MQTT-3.8.4-5"})
-  void with_a_maximum_qos_subscriptions_of_any_qos_are_granted_what_there_is(
-      ProtocolVersion version) {
+  void subscriptions_of_any_qos_are_granted_at_most_the_maximum_qos(ProtocolVersion version) {
     String topic = clients.topic();
     MqttSocket subscriber = clients.connected(version);
 

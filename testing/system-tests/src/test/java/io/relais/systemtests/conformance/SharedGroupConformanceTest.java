@@ -60,12 +60,12 @@ class SharedGroupConformanceTest {
       assertThat(text(other.receive())).isEqualTo("" + i);
       all.add("" + i);
     }
-    assertThat(shared(firstMember, secondMember, publisher))
+    assertThat(receivedByGroup(firstMember, secondMember, publisher))
         .containsExactlyInAnyOrderElementsOf(all);
   }
 
   /// Returns the payloads of all messages that the two group members have received so far.
-  private static List<String> shared(
+  private static List<String> receivedByGroup(
       MqttSocket firstMember, MqttSocket secondMember, MqttSocket publisher) {
     List<String> received = new ArrayList<>();
     for (MqttSocket member : List.of(firstMember, secondMember)) {
@@ -82,7 +82,7 @@ class SharedGroupConformanceTest {
   }
 
   @Test
-  void what_waits_for_a_member_that_goes_is_given_to_another(Clients clients) {
+  void pending_messages_of_a_disconnected_member_go_to_another_member(Clients clients) {
     String topic = clients.topic();
     MqttSocket slow =
         clients
@@ -142,7 +142,7 @@ class SharedGroupConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-3.10.4-1", "v3:MQTT-3.10.4-1"})
-  void to_leave_a_group_leaves_the_plain_subscription_and_the_other_way_round(
+  void shared_and_plain_subscriptions_are_unsubscribed_independently(
       ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket plain =
@@ -162,7 +162,7 @@ class SharedGroupConformanceTest {
   }
 
   @EachVersion
-  void who_has_left_gets_nothing_and_the_others_everything(
+  void after_a_member_unsubscribes_the_remaining_member_gets_all_messages(
       ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket stays = clients.connected(version).subscribe("$share/g/" + topic, 1);

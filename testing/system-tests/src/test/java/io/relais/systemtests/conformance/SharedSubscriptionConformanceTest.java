@@ -64,7 +64,7 @@ class SharedSubscriptionConformanceTest {
 
   @Test
   @Conforms({"MQTT-4.8.2-1", "MQTT-4.8.2-2"})
-  void filters_that_are_no_shared_filters_are_refused(Clients clients) {
+  void malformed_shared_filters_are_refused(Clients clients) {
     List<String> wrong =
         List.of(
             "$share//a",

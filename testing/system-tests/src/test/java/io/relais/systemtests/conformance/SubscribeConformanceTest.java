@@ -91,7 +91,7 @@ class SubscribeConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-3.8.4-6", "MQTT-3.8.4-7", "v3:MQTT-3.8.4-5", "v3:MQTT-3.9.3-2", "MQIsdp-5"})
-  void a_filter_that_cannot_be_granted_does_not_stand_in_the_way_of_others(
+  void a_refused_filter_does_not_affect_the_other_filters_in_the_packet(
       ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     String tooManyLevels = "a/".repeat(1_000);
@@ -219,19 +219,19 @@ class SubscribeConformanceTest {
 
   @Test
   @Conforms("MQTT-3.3.1-10")
-  void retain_handling_1_sends_them_to_a_new_subscription_only(Clients clients) {
+  void retain_handling_1_sends_retained_messages_to_new_subscriptions_only(Clients clients) {
     expectRetainedAtTwoSubscribes(clients, 1, 1);
   }
 
   @Test
   @Conforms("MQTT-3.3.1-11")
-  void retain_handling_2_sends_none(Clients clients) {
+  void retain_handling_2_sends_no_retained_messages(Clients clients) {
     expectRetainedAtTwoSubscribes(clients, 2, 0);
   }
 
   @Test
   @Conforms("MQTT-3.8.3-3")
-  void no_local_keeps_what_a_client_published_itself_from_it(Clients clients) {
+  void no_local_suppresses_the_clients_own_messages(Clients clients) {
     String topic = clients.topic();
     MqttSocket subscriber = clients.connected(MQTT_5);
     subscriber.subscribe(Properties.NONE, new Packet.Subscription(topic, 1, true, false, 0));
@@ -280,7 +280,7 @@ class SubscribeConformanceTest {
 
   @Test
   @Conforms("MQIsdp-13")
-  void in_3_1_only_qos_3_is_refused_and_the_other_bits_do_not_count(Clients clients) {
+  void in_3_1_only_qos_3_is_refused_and_the_other_bits_are_ignored(Clients clients) {
     MqttSocket three = clients.connected(MQTT_3_1);
     MqttSocket bits = clients.connected(MQTT_3_1);
 
@@ -333,8 +333,7 @@ class SubscribeConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-3.10.4-1", "v3:MQTT-3.10.4-1", "MQTT-3.10.4-2", "v3:MQTT-3.10.4-2"})
-  void unsubscribe_takes_away_the_filter_that_is_the_same_text(
-      ProtocolVersion version, Clients clients) {
+  void unsubscribe_removes_only_the_identical_filter(ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket subscriber = clients.connected(version).subscribe(topic + "/+", 1);
     MqttSocket publisher = clients.connected(version);
@@ -350,7 +349,8 @@ class SubscribeConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-3.10.4-5", "v3:MQTT-3.10.4-5", "MQIsdp-22"})
-  void unsubscribe_of_what_never_was_is_answered(ProtocolVersion version, Clients clients) {
+  void unsubscribing_from_an_unknown_filter_is_acknowledged(
+      ProtocolVersion version, Clients clients) {
     MqttSocket socket = clients.connected(version);
 
     Packet.Unsuback unsuback = socket.unsubscribe(clients.topic());
@@ -367,7 +367,7 @@ class SubscribeConformanceTest {
     "MQTT-3.11.3-1",
     "MQTT-3.11.3-2",
   })
-  void one_unsuback_answers_for_all_filters(ProtocolVersion version, Clients clients) {
+  void one_unsuback_covers_all_filters(ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket socket =
         clients.connected(version).subscribe(topic + "/1", 0).subscribe(topic + "/3", 0);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @AgainstBroker
 class SubscribeUnderChangeTest {
   @Test
-  void who_subscribes_while_a_retained_message_is_replaced_has_the_new_one_in_the_end(
+  void subscribing_while_a_retained_message_is_replaced_delivers_the_new_message_last(
       Clients clients) {
     MqttSocket publisher = clients.connected(MQTT_3_1_1);
     MqttSocket subscriber = clients.connected(MQTT_3_1_1);
@@ -72,7 +72,7 @@ class SubscribeUnderChangeTest {
   }
 
   @Test
-  void retained_messages_come_although_another_filter_is_given_up_meanwhile(Clients clients) {
+  void retained_messages_arrive_even_if_another_filter_is_unsubscribed_meanwhile(Clients clients) {
     String topic = clients.topic();
     MqttSocket publisher = clients.connected(MQTT_5);
     for (int i = 0; i < 1_500; i++) { // more than the broker reads in one batch
@@ -95,8 +95,7 @@ class SubscribeUnderChangeTest {
   }
 
   @Test
-  void an_exclusive_filter_is_free_again_although_its_subscribe_was_never_answered(
-      Clients clients) {
+  void an_exclusive_filter_is_released_if_the_connection_drops_before_the_suback(Clients clients) {
     MqttSocket next = clients.connected(MQTT_5);
     for (int round = 0; round < 20; round++) {
       String filter = "$exclusive/" + clients.topic();

@@ -118,13 +118,13 @@ class TopicAliasConformanceTest {
 
   /// Tracks the aliases that the server has assigned on one connection, and checks that each
   /// message follows the alias rules.
-  private static final class Learned {
-    private final int most;
+  private static final class AliasTracker {
+    private final int maxAlias;
     private final Map<Integer, String> topics = new HashMap<>();
     private final Set<Integer> used = new HashSet<>();
 
-    Learned(int maxAlias) {
-      this.most = maxAlias;
+    AliasTracker(int maxAlias) {
+      this.maxAlias = maxAlias;
     }
 
     String topic(Packet.Publish message) {
@@ -132,7 +132,7 @@ class TopicAliasConformanceTest {
       if (alias == 0) {
         return message.topic();
       }
-      assertThat(alias).isBetween(1, most);
+      assertThat(alias).isBetween(1, maxAlias);
       used.add(alias);
       if (!message.topic().isEmpty()) {
         topics.put(alias, message.topic());
@@ -152,7 +152,7 @@ class TopicAliasConformanceTest {
           clients.connected(MQTT_5, options -> options.property(Property.TOPIC_ALIAS_MAXIMUM, 2));
       subscriber.subscribe(topic + "/+", qos);
       MqttSocket publisher = clients.connected(MQTT_5);
-      Learned tracker = new Learned(2);
+      AliasTracker tracker = new AliasTracker(2);
 
       for (int i = 0; i < 40; i++) {
         publisher.publish(topic + "/" + i % 10, "" + i, qos);
@@ -168,14 +168,14 @@ class TopicAliasConformanceTest {
 
   @Test
   @Conforms("MQTT-3.1.2-26")
-  void a_maximum_of_65535_is_fine_too(Clients clients) {
+  void a_topic_alias_maximum_of_65535_is_supported(Clients clients) {
     String topic = clients.topic();
     MqttSocket subscriber =
         clients.connected(
             MQTT_5, options -> options.property(Property.TOPIC_ALIAS_MAXIMUM, 65_535));
     subscriber.subscribe(topic + "/+", 0);
     MqttSocket publisher = clients.connected(MQTT_5);
-    Learned tracker = new Learned(65_535);
+    AliasTracker tracker = new AliasTracker(65_535);
 
     for (int i = 0; i < 500; i++) {
       publisher.publish(topic + "/" + i % 250, "" + i, 0);
@@ -188,7 +188,7 @@ class TopicAliasConformanceTest {
 
   @Test
   @Conforms("MQTT-3.3.2-7")
-  void what_is_sent_again_on_a_new_connection_has_its_topic(Clients clients) {
+  void aliases_are_not_carried_over_to_messages_resent_on_a_new_connection(Clients clients) {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket before = clients.open(MQTT_5);
@@ -203,7 +203,7 @@ class TopicAliasConformanceTest {
     MqttSocket back = clients.open(MQTT_5);
     back.connect(id, options -> options.persistent().property(Property.TOPIC_ALIAS_MAXIMUM, 5));
 
-    Learned tracker = new Learned(5);
+    AliasTracker tracker = new AliasTracker(5);
     for (int i = 1; i <= 3; i++) {
       Packet.Publish message = back.receive();
       assertThat(tracker.topic(message)).isEqualTo(topic);

@@ -102,7 +102,7 @@ class TopicConformanceTest {
 
       socket.sendSubscribe(1, filter, 1);
 
-      refusedFilter(socket);
+      expectFilterRefused(socket);
     }
   }
 
@@ -113,10 +113,10 @@ class TopicConformanceTest {
 
     socket.sendSubscribe(1, "", 1);
 
-    refusedFilter(socket);
+    expectFilterRefused(socket);
   }
 
-  private static void refusedFilter(MqttSocket socket) {
+  private static void expectFilterRefused(MqttSocket socket) {
     socket.expectRefused(MALFORMED_PACKET);
   }
 

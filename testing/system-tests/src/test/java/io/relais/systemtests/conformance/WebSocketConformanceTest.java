@@ -40,8 +40,8 @@ class WebSocketConformanceTest {
 
   private final Clients clients = relais.clients();
 
-  private static WebSocketClient shake(String... subprotocols) throws IOException {
-    return WebSocketClient.shake(
+  private static WebSocketClient handshake(String... subprotocols) throws IOException {
+    return WebSocketClient.handshake(
         Link.tcp(relais.webSocket()), host(), "/mqtt", List.of(subprotocols), List.of());
   }
 
@@ -79,7 +79,7 @@ class WebSocketConformanceTest {
   @Test
   void each_packet_has_a_frame_of_its_own() throws IOException {
     String topic = clients.topic();
-    WebSocketClient client = shake("mqtt");
+    WebSocketClient client = handshake("mqtt");
     client.write(WebSocketClient.BINARY, true, connect(MQTT_3_1_1));
     byte[] payload = new byte[600_000];
     List<Packet> together =
@@ -124,7 +124,7 @@ class WebSocketConformanceTest {
   @Test
   @Conforms({"MQTT-6.0.0-1", "v3:MQTT-6.0.0-1"})
   void a_text_frame_ends_the_connection() throws IOException {
-    WebSocketClient client = shake("mqtt");
+    WebSocketClient client = handshake("mqtt");
 
     client.write(WebSocketClient.TEXT, true, "hello".getBytes(UTF_8));
 
@@ -138,7 +138,7 @@ class WebSocketConformanceTest {
   @EachVersion
   @Conforms({"MQTT-6.0.0-2", "v3:MQTT-6.0.0-2"})
   void a_packet_may_be_spread_over_frames(ProtocolVersion version) throws IOException {
-    WebSocketClient client = shake("mqtt");
+    WebSocketClient client = handshake("mqtt");
 
     for (byte b : connect(version)) {
       client.write(WebSocketClient.BINARY, true, new byte[] {b});
@@ -151,8 +151,8 @@ class WebSocketConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-6.0.0-2", "v3:MQTT-6.0.0-2"})
-  void a_message_of_frames_may_be_fragmented_anywhere(ProtocolVersion version) throws IOException {
-    WebSocketClient client = shake("mqtt");
+  void a_websocket_message_may_be_fragmented_anywhere(ProtocolVersion version) throws IOException {
+    WebSocketClient client = handshake("mqtt");
     byte[] bytes = connect(version);
 
     for (int i = 0; i < bytes.length; i++) {
@@ -184,22 +184,24 @@ class WebSocketConformanceTest {
   @Test
   @Conforms({"MQTT-6.0.0-4", "v3:MQTT-6.0.0-4"})
   void the_subprotocol_mqtt_is_selected() throws IOException {
-    assertThat(shake("mqtt").subprotocol()).isEqualTo("mqtt");
-    assertThat(shake("other", "mqtt").subprotocol()).isEqualTo("mqtt");
+    assertThat(handshake("mqtt").subprotocol()).isEqualTo("mqtt");
+    assertThat(handshake("other", "mqtt").subprotocol()).isEqualTo("mqtt");
   }
 
   @Test
   @Conforms({"MQTT-6.0.0-3", "v3:MQTT-6.0.0-3"})
   void a_handshake_without_a_known_subprotocol_is_refused() {
-    assertThatThrownBy(() -> shake()).isInstanceOf(WebSocketClient.Refused.class);
-    assertThatThrownBy(() -> shake("other")).isInstanceOf(WebSocketClient.Refused.class);
+    assertThatThrownBy(() -> handshake())
+        .isInstanceOf(WebSocketClient.HandshakeRefusedException.class);
+    assertThatThrownBy(() -> handshake("other"))
+        .isInstanceOf(WebSocketClient.HandshakeRefusedException.class);
   }
 
   @Test
   @Conforms("MQIsdp-18")
   void the_subprotocol_of_3_1_is_selected_as_well() throws IOException {
-    assertThat(shake("mqttv3.1").subprotocol()).isEqualTo("mqttv3.1");
-    assertThat(shake("mqttv3.1", "mqtt").subprotocol()).isIn("mqtt", "mqttv3.1");
+    assertThat(handshake("mqttv3.1").subprotocol()).isEqualTo("mqttv3.1");
+    assertThat(handshake("mqttv3.1", "mqtt").subprotocol()).isIn("mqtt", "mqttv3.1");
     MqttSocket socket =
         clients.over(
             Link.tcp(relais.webSocket()).webSocket(host(), "/mqtt", List.of("mqttv3.1")), MQTT_3_1);
@@ -208,7 +210,7 @@ class WebSocketConformanceTest {
 
   @Test
   @Conforms({"MQTT-6.0.0-2", "v3:MQTT-6.0.0-2"})
-  void a_large_message_passes_in_whatever_frames() throws IOException {
+  void a_large_message_is_delivered_regardless_of_framing() throws IOException {
     String topic = clients.topic();
     String large = "x".repeat(500_000);
     MqttSocket subscriber = connected(MQTT_3_1_1);

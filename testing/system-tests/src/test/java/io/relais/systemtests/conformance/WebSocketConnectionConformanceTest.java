@@ -49,8 +49,8 @@ class WebSocketConnectionConformanceTest {
     link.close().close();
   }
 
-  private WebSocketClient shake(String... subprotocols) throws IOException {
-    return WebSocketClient.shake(link, "127.0.0.1", PATH, List.of(subprotocols), List.of());
+  private WebSocketClient handshake(String... subprotocols) throws IOException {
+    return WebSocketClient.handshake(link, "127.0.0.1", PATH, List.of(subprotocols), List.of());
   }
 
   private byte[] connect(ProtocolVersion version) {
@@ -75,7 +75,7 @@ class WebSocketConnectionConformanceTest {
       ProtocolVersion version) throws IOException {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(version).subscribe(topic, 1);
-    WebSocketClient client = shake("mqtt");
+    WebSocketClient client = handshake("mqtt");
     Packet connect = new Connecting(version, clients.id()).will(topic, "gone", 1, false).packet();
     client.write(WebSocketClient.BINARY, true, Wire.encode(connect, version));
     read(client, 4);
@@ -87,9 +87,9 @@ class WebSocketConnectionConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-6.0.0-2", "v3:MQTT-6.0.0-2"})
-  void a_message_of_several_frames_with_a_ping_between_is_one_stream(ProtocolVersion version)
-      throws IOException {
-    WebSocketClient client = shake("mqtt");
+  void a_fragmented_message_is_reassembled_despite_a_ping_between_its_frames(
+      ProtocolVersion version) throws IOException {
+    WebSocketClient client = handshake("mqtt");
     byte[] connect = connect(version);
 
     client.write(WebSocketClient.BINARY, false, Arrays.copyOf(connect, 5));

@@ -108,7 +108,7 @@ class WillConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.14.4-3", "MQTT-3.1.2-8"})
-  void a_disconnect_that_asks_for_it_publishes_the_will(Clients clients) {
+  void a_disconnect_with_will_reason_code_publishes_the_will(Clients clients) {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 1);
     MqttSocket socket = clients.connected(MQTT_5, options -> options.will(topic, "gone", 1, false));
@@ -136,7 +136,7 @@ class WillConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-3.1.2-14", "v3:MQTT-3.1.2-16"})
-  void a_will_without_retain_is_not_kept(ProtocolVersion version, Clients clients) {
+  void a_will_without_the_retain_flag_is_not_retained(ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(version).subscribe(topic, 1);
     clients.connected(version, options -> options.will(topic, "gone", 1, false)).cut();
@@ -150,7 +150,7 @@ class WillConformanceTest {
 
   @EachVersion
   @Conforms({"MQTT-3.1.2-15", "v3:MQTT-3.1.2-17"})
-  void a_will_with_retain_is_kept(ProtocolVersion version, Clients clients) {
+  void a_will_with_the_retain_flag_is_retained(ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(version).subscribe(topic, 1);
     clients.connected(version, options -> options.will(topic, "gone", 1, true)).cut();
@@ -178,7 +178,7 @@ class WillConformanceTest {
 
   @EachVersion
   @Conforms("MQIsdp-15")
-  void a_will_message_is_any_bytes(ProtocolVersion version, Clients clients) {
+  void a_will_payload_may_contain_any_bytes(ProtocolVersion version, Clients clients) {
     String topic = clients.topic();
     byte[] payload = {(byte) 0xFF, 0, (byte) 0xC0};
     MqttSocket watcher = clients.connected(version).subscribe(topic, 1);
@@ -254,7 +254,7 @@ class WillConformanceTest {
 
   @Test
   @Conforms("MQTT-3.1.2-8")
-  void a_delayed_will_is_published_when_the_session_ends_before(Clients clients) {
+  void a_delayed_will_is_published_early_if_the_session_ends_first(Clients clients) {
     String topic = clients.topic();
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 1);
     Properties delayed = Properties.builder().add(Property.WILL_DELAY_INTERVAL, 60L).build();
@@ -287,7 +287,7 @@ class WillConformanceTest {
 
   @Test
   @Conforms({"MQTT-3.1.3-9", "MQTT-3.1.2-8"})
-  void a_return_to_the_session_within_the_delay_drops_the_will(Clients clients) {
+  void resuming_the_session_within_the_delay_drops_the_will(Clients clients) {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 1);
@@ -302,7 +302,8 @@ class WillConformanceTest {
 
   @Test
   @Conforms("MQTT-3.1.2-8")
-  void a_client_that_is_lost_again_while_it_returns_is_still_reported(Clients clients) {
+  void the_will_is_still_published_if_the_connection_drops_again_while_reconnecting(
+      Clients clients) {
     String topic = clients.topic();
     String id = clients.id();
     MqttSocket watcher = clients.connected(MQTT_5).subscribe(topic, 1);

@@ -61,7 +61,7 @@ class BridgeTest {
   @TempDir Path folder;
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private RealServer mosquitto;
-  private Clients far;
+  private Clients remoteClients;
   private EmbeddedRelais relais;
   private Api api;
 
@@ -72,24 +72,24 @@ class BridgeTest {
     }
   }
 
-  private <T extends AutoCloseable> T closing(T resource) {
+  private <T extends AutoCloseable> T closeAfterTest(T resource) {
     opened.push(resource);
     return resource;
   }
 
   private void startMosquitto(String... options) throws IOException {
     mosquitto =
-        closing(
+        closeAfterTest(
             RealServer.mosquitto(
                 folder,
                 Stream.concat(Stream.of("set_tcp_nodelay true"), Stream.of(options))
                     .toArray(String[]::new)));
-    far = closing(new Clients(new BrokerUnderTest.Elsewhere(mosquitto.address())));
+    remoteClients = closeAfterTest(new Clients(new BrokerUnderTest.Elsewhere(mosquitto.address())));
   }
 
   private void startRelais(String settings, Object... values) {
     relais =
-        closing(
+        closeAfterTest(
             EmbeddedRelais.start(
                 keys("store=disk data=" + folder.resolve("data") + " " + settings, values)));
     api = Api.ready(relais);
@@ -100,12 +100,12 @@ class BridgeTest {
     awaitConnected(api, "bridges", "b", true);
   }
 
-  private MqttSocket here() {
+  private MqttSocket connectLocal() {
     return relais.clients().connected(MQTT_5).timeout(TIMEOUT);
   }
 
-  private MqttSocket there() {
-    return far.connected(MQTT_5).timeout(TIMEOUT);
+  private MqttSocket connectRemote() {
+    return remoteClients.connected(MQTT_5).timeout(TIMEOUT);
   }
 
   private static String next(MqttSocket client) {
@@ -131,7 +131,7 @@ class BridgeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"mqttv50", "mqttv311"})
-  void mosquitto_can_be_the_one_that_connects(String protocol) throws IOException {
+  void messages_cross_when_mosquitto_initiates_the_bridge(String protocol) throws IOException {
     startRelais("");
     startMosquitto(
         "connection up",
@@ -174,47 +174,47 @@ class BridgeTest {
                 .toArray(String[]::new));
 
     assertThat(output + Files.readString(yaml)).contains("Wrote").doesNotContain("a secret");
-    RelaisProcess imported = closing(RelaisProcess.start(yaml));
-    assertThat(next(there().subscribe("$SYS/broker/connection/+/state", 0)))
+    RelaisProcess imported = closeAfterTest(RelaisProcess.start(yaml));
+    assertThat(next(connectRemote().subscribe("$SYS/broker/connection/+/state", 0)))
         .endsWith(".up/state 1 0");
-    MqttSocket local = closing(new Clients(imported)).connected(MQTT_5).timeout(TIMEOUT);
-    MqttSocket remote = there().subscribe("there/a", 2);
+    MqttSocket local = closeAfterTest(new Clients(imported)).connected(MQTT_5).timeout(TIMEOUT);
+    MqttSocket remote = connectRemote().subscribe("there/a", 2);
     local.publish("here/a", "out", 2);
     assertThat(next(remote)).isEqualTo("there/a out 2");
     local.subscribe("here/b", 2);
-    there().publish("there/b", "in", 2);
+    connectRemote().publish("there/b", "in", 2);
     assertThat(next(local)).isEqualTo("here/b in 2");
   }
 
   private void assertThatMessagesCross() {
-    MqttSocket local = here().subscribe("here/#", 2);
-    MqttSocket remote = there().subscribe("there/#", 2);
+    MqttSocket local = connectLocal().subscribe("here/#", 2);
+    MqttSocket remote = connectRemote().subscribe("there/#", 2);
     for (int qos = 0; qos <= 2; qos++) {
-      here().publish("here/a", "out", qos);
+      connectLocal().publish("here/a", "out", qos);
       assertThat(List.of(next(local), next(remote)))
           .containsExactly("here/a out " + qos, "there/a out " + qos);
-      there().publish("there/b", "in", qos);
+      connectRemote().publish("there/b", "in", qos);
       assertThat(List.of(next(local), next(remote)))
           .containsExactly("here/b in " + qos, "there/b in " + qos);
     }
-    here().publishRetained("here/r", "ours", 1);
+    connectLocal().publishRetained("here/r", "ours", 1);
     assertThat(List.of(next(local), next(remote)))
         .containsExactly("here/r ours 1", "there/r ours 1");
-    there().publishRetained("there/s", "theirs", 1);
+    connectRemote().publishRetained("there/s", "theirs", 1);
     assertThat(List.of(next(local), next(remote)))
         .containsExactly("here/s theirs 1", "there/s theirs 1");
-    assertThat(next(there().subscribe("there/r", 1))).isEqualTo("there/r ours 1");
-    assertThat(next(here().subscribe("here/s", 1))).isEqualTo("here/s theirs 1");
+    assertThat(next(connectRemote().subscribe("there/r", 1))).isEqualTo("there/r ours 1");
+    assertThat(next(connectLocal().subscribe("here/s", 1))).isEqualTo("here/s theirs 1");
   }
 
   @Test
-  void properties_cross() throws IOException {
+  void message_properties_cross_the_bridge() throws IOException {
     startMosquitto();
     startBridge("");
-    MqttSocket remote = there().subscribe("#", 1);
+    MqttSocket remote = connectRemote().subscribe("#", 1);
     Properties properties =
         Properties.builder().add(Property.CONTENT_TYPE, "text/plain").addUser("unit", "K").build();
-    here().publish("here/a", "1", 1, false, properties);
+    connectLocal().publish("here/a", "1", 1, false, properties);
     assertThat(remote.receive().properties()).isEqualTo(properties);
   }
 
@@ -223,7 +223,8 @@ class BridgeTest {
       throws IOException {
     int count = 1_500;
     startMosquitto("persistence true");
-    far.connected(MQTT_5, options -> options.id("audit").persistent())
+    remoteClients
+        .connected(MQTT_5, options -> options.id("audit").persistent())
         .subscribe("there/out", 1)
         .disconnect();
     String[] settings = keys(BOTH + "protocol=3.1.1", mosquitto.url());
@@ -235,9 +236,9 @@ class BridgeTest {
     assertThat(state(nodes.api("n"), "bridges", "b").get("backlog").asInt()).isEqualTo(count);
     nodes.kill("n");
     mosquitto.startAgain();
-    Flows.publish(there(), "there/in", 2, 0, count);
+    Flows.publish(connectRemote(), "there/in", 2, 0, count);
 
-    MqttSocket watcher = there().subscribe("there/out", 0);
+    MqttSocket watcher = connectRemote().subscribe("there/out", 0);
     try (var killed =
         RelaisProcess.launch(
             Map.of(),
@@ -252,19 +253,22 @@ class BridgeTest {
     }
     nodes.startAlone("n", Map.of(), settings);
     nodes.connect("n", "sender", options -> options).publish("here/out", Flows.END, 2);
-    there().publish("there/in", Flows.END, 2);
+    connectRemote().publish("there/in", Flows.END, 2);
 
-    assertThat(drain(far.connected(MQTT_5, options -> options.id("audit").persistent().resuming())))
+    assertThat(
+            drain(
+                remoteClients.connected(
+                    MQTT_5, options -> options.id("audit").persistent().resuming())))
         .isEqualTo(Flows.numbers(count));
     assertThat(drain(nodes.connect("n", "audit", options -> options.persistent().resuming())))
         .isEqualTo(Flows.numbers(count));
   }
 
   @Test
-  void messages_wait_for_a_broker_that_has_never_answered_until_the_bridge_is_removed() {
+  void messages_are_queued_for_a_broker_that_was_never_reached_until_the_bridge_is_removed() {
     startRelais("limits.session-expiry=1s");
     change(api, "bridges.b", "{'url': 'mqtt://127.0.0.1:1', 'topics': [{'filter': 'a/#'}]}");
-    here().publish("a/1", "x", 1);
+    connectLocal().publish("a/1", "x", 1);
     awaitError("Connection refused");
     assertThat(state(api, "bridges", "b").get("backlog").asInt()).isOne();
     assertThat(
@@ -276,7 +280,7 @@ class BridgeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"5", "3.1"})
-  void changed_topics_end_the_old_subscriptions(String protocol) throws IOException {
+  void changing_the_topics_removes_the_old_subscriptions(String protocol) throws IOException {
     startMosquitto();
     startRelais("");
     for (String filter : List.of("old", "new")) {
@@ -287,26 +291,26 @@ class BridgeTest {
               .formatted(mosquitto.url(), protocol, filter));
       awaitConnected(api, "bridges", "b", true);
     }
-    MqttSocket remote = there().subscribe("#", 1);
-    here().publish("old", "x", 1).publish("new", "x", 1);
+    MqttSocket remote = connectRemote().subscribe("#", 1);
+    connectLocal().publish("old", "x", 1).publish("new", "x", 1);
     assertThat(next(remote)).isEqualTo("new x 1");
-    MqttSocket local = here().subscribe("#", 1);
-    there().publish("old", "y", 1).publish("new", "y", 1);
+    MqttSocket local = connectLocal().subscribe("#", 1);
+    connectRemote().publish("old", "y", 1).publish("new", "y", 1);
     assertThat(next(local)).isEqualTo("new y 1");
     assertThat(state(api, "bridges", "b").get("rejected").asInt()).isZero();
   }
 
   @Test
-  void messages_that_a_broker_will_never_take_are_counted_and_block_nothing() throws IOException {
+  void permanently_rejected_messages_are_counted_and_block_nothing() throws IOException {
     startMosquitto("max_qos 1");
     startBridge("packet-bytes=200 . limits.payload-bytes=1KiB limits.topic-levels=8");
-    MqttSocket remote = there().subscribe("there/good", 1);
-    MqttSocket local = here().subscribe("here/fine", 1);
-    here()
+    MqttSocket remote = connectRemote().subscribe("there/good", 1);
+    MqttSocket local = connectLocal().subscribe("here/fine", 1);
+    connectLocal()
         .publish("here/a", "x".repeat(500), 2)
         .publish("here/\u0001", "x", 1)
         .publish("here/good", "1", 2);
-    there()
+    connectRemote()
         .publish("there/a", "x".repeat(1 << 20), 1)
         .publish("there/1/2/3/4/5/6/7/8", "x", 1)
         .publish("there/fine", "2", 1);
@@ -320,8 +324,8 @@ class BridgeTest {
   void a_message_above_the_size_limit_of_mosquitto_blocks_nothing() throws IOException {
     startMosquitto("message_size_limit 100");
     startBridge("");
-    MqttSocket remote = there().subscribe("#", 1);
-    here()
+    MqttSocket remote = connectRemote().subscribe("#", 1);
+    connectLocal()
         .publish("here/a", "x".repeat(500), 1)
         .publish("here/a", "x".repeat(500), 2)
         .publish("here/b", "1", 1);
@@ -333,14 +337,14 @@ class BridgeTest {
   void invalid_messages_that_mosquitto_passes_on_block_nothing() throws IOException {
     startMosquitto();
     startBridge("");
-    MqttSocket local = here().subscribe("#", 1);
+    MqttSocket local = connectLocal().subscribe("#", 1);
     String topic = "0007 74686572652f61";
     // response topic is "#"
-    there().send("32 10" + topic + "0001 04 08000123").expect(Packet.Puback.class);
+    connectRemote().send("32 10" + topic + "0001 04 08000123").expect(Packet.Puback.class);
     // payload format indicator is 2
-    there().send("32 0e" + topic + "0001 02 0102").expect(Packet.Puback.class);
+    connectRemote().send("32 0e" + topic + "0001 02 0102").expect(Packet.Puback.class);
     // response topic is empty
-    there().send("30 0d" + topic + "03 080000").publish("there/fine", "1", 1);
+    connectRemote().send("30 0d" + topic + "03 080000").publish("there/fine", "1", 1);
 
     assertThat(next(local)).isEqualTo("here/fine 1 1");
     assertThat(state(api, "bridges", "b").get("rejected").asInt()).isEqualTo(3);
@@ -350,8 +354,8 @@ class BridgeTest {
   void a_topic_that_gets_too_deep_with_its_prefix_blocks_nothing() throws IOException {
     startMosquitto();
     startRelais("bridges.b. url=%s topics.0.filter=# topics.0.remote-prefix=a/b/", mosquitto.url());
-    MqttSocket remote = there().subscribe("#", 1);
-    here().publish("x/".repeat(199) + "x", "x", 1).publish("fine", "1", 1);
+    MqttSocket remote = connectRemote().subscribe("#", 1);
+    connectLocal().publish("x/".repeat(199) + "x", "x", 1).publish("fine", "1", 1);
     assertThat(next(remote)).isEqualTo("a/b/fine 1 1");
   }
 
@@ -359,17 +363,21 @@ class BridgeTest {
   @ValueSource(strings = {"5", "3.1.1"})
   void a_backlog_of_qos_2_does_not_overrun_mosquitto(String protocol) throws IOException {
     startMosquitto("persistence true");
-    far.connected(MQTT_5, options -> options.id("audit").persistent())
+    remoteClients
+        .connected(MQTT_5, options -> options.id("audit").persistent())
         .subscribe("#", 1)
         .disconnect();
     mosquitto.process().terminate();
     startRelais(BOTH + "protocol=" + protocol, mosquitto.url());
-    Flows.publish(here(), "here/a", 2, 0, 200);
+    Flows.publish(connectLocal(), "here/a", 2, 0, 200);
     mosquitto.startAgain();
     soon(() -> assertThat(state(api, "bridges", "b").get("backlog").asInt()).isZero());
-    here().publish("here/a", Flows.END, 2);
+    connectLocal().publish("here/a", Flows.END, 2);
 
-    assertThat(drain(far.connected(MQTT_5, options -> options.id("audit").persistent().resuming())))
+    assertThat(
+            drain(
+                remoteClients.connected(
+                    MQTT_5, options -> options.id("audit").persistent().resuming())))
         .isEqualTo(Flows.numbers(200));
   }
 
@@ -378,16 +386,16 @@ class BridgeTest {
     startMosquitto();
     startBridge(
         "topics.1.filter=a topics.1.direction=both topics.1.qos=2 topics.1.local-prefix=here/ topics.1.remote-prefix=there/");
-    MqttSocket local = here().subscribe("#", 1);
-    there().publish("there/a", "0", 2).publish("there/b", Flows.END, 2);
+    MqttSocket local = connectLocal().subscribe("#", 1);
+    connectRemote().publish("there/a", "0", 2).publish("there/b", Flows.END, 2);
     assertThat(drain(local)).containsExactly(0);
   }
 
   @Test
-  void a_broker_that_talks_but_reads_nothing_gets_no_more_than_a_window_and_is_given_up()
+  void a_broker_that_acks_without_reading_gets_at_most_one_window_and_is_disconnected()
       throws Exception {
     int count = 60;
-    var server = closing(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+    var server = closeAfterTest(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
     var accepted =
         new FutureTask<>(
             () -> {
@@ -399,8 +407,8 @@ class BridgeTest {
     startRelais(
         "bridges.b. url=mqtt://127.0.0.1:%d topics.0.filter=a keep-alive=5s timeout=2s",
         server.getLocalPort());
-    Socket nonReadingSocket = closing(accepted.get());
-    MqttSocket sender = here();
+    Socket nonReadingSocket = closeAfterTest(accepted.get());
+    MqttSocket sender = connectLocal();
     for (int i = 0; i < count; i++) {
       sender.publish("a", "x".repeat(500_000), 1);
     }
@@ -430,7 +438,7 @@ class BridgeTest {
         .connected(MQTT_5, options -> options.id("audit").persistent())
         .subscribe("#", 1)
         .disconnect();
-    Flows.publish(there(), "there/a", 1, 0, 3);
+    Flows.publish(connectRemote(), "there/a", 1, 0, 3);
     awaitError("no room");
     MqttSocket audit =
         relais
@@ -452,13 +460,13 @@ class BridgeTest {
         relais.clients().open(MQTT_5).sendConnect("$bridge/b", options -> options);
     assertThat(stranger.expect(Packet.Connack.class).reason())
         .isEqualTo(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID);
-    there().publish("there/a", "1", 1);
+    connectRemote().publish("there/a", "1", 1);
     assertThat(next(local)).isEqualTo("here/a 1 1");
-    assertThat(next(there().subscribe("online", 0))).isEqualTo("online 1 0");
+    assertThat(next(connectRemote().subscribe("online", 0))).isEqualTo("online 1 0");
   }
 
   @Test
-  void tls_checks_the_authority_and_the_name_and_shows_a_certificate() throws IOException {
+  void tls_verifies_the_ca_and_host_name_and_presents_a_client_certificate() throws IOException {
     Certificates files = Certificates.make(folder.resolve("tls"));
     int port = ServerProcess.freePort();
     String tls =
@@ -472,8 +480,8 @@ class BridgeTest {
       bridges.authority. url=mqtts://127.0.0.1:%1$s topics.0.filter=a certificate=%3$s certificate-key=%4$s
       """,
         port, files.authority(), files.certificate(), files.key());
-    MqttSocket remote = there().subscribe("a", 1);
-    here().publish("a", "secret", 1);
+    MqttSocket remote = connectRemote().subscribe("a", 1);
+    connectLocal().publish("a", "secret", 1);
     assertThat(next(remote)).isEqualTo("a secret 1");
     soon(
         () ->
@@ -486,7 +494,7 @@ class BridgeTest {
   }
 
   @Test
-  void in_a_cluster_the_next_leader_continues() throws IOException {
+  void in_a_cluster_the_next_leader_takes_over_the_bridge() throws IOException {
     startMosquitto();
     nodes.create("n1", "n2", "n3");
     change(
@@ -498,15 +506,15 @@ class BridgeTest {
     String leader = state(nodes.api("n1"), "bridges", "b").get("node").asString();
     String other = leader.equals("n1") ? "n2" : "n1";
     MqttSocket local = nodes.connect(other, "audit", Connecting::persistent).subscribe("in", 1);
-    MqttSocket remote = there().subscribe("out", 1);
+    MqttSocket remote = connectRemote().subscribe("out", 1);
     MqttSocket sender = nodes.connect(other, "sender", options -> options).timeout(TIMEOUT);
 
     Flows.publish(sender, "out", 2, 0, 200);
-    Flows.publish(there(), "in", 2, 0, 400);
+    Flows.publish(connectRemote(), "in", 2, 0, 400);
     nodes.kill(leader);
     Flows.publish(sender, "out", 2, 200, 400);
     sender.publish("out", Flows.END, 2);
-    there().publish("in", Flows.END, 2);
+    connectRemote().publish("in", Flows.END, 2);
 
     assertThat(drain(remote)).isEqualTo(Flows.numbers(400));
     assertThat(drain(local)).isEqualTo(Flows.numbers(400));
@@ -525,10 +533,10 @@ class BridgeTest {
       throws IOException {
     startMosquitto("max_packet_size 1000");
     startRelais("bridges.b. url=%s protocol=3.1.1 topics.0.filter=p/#", mosquitto.url());
-    MqttSocket remote = there().subscribe("#", 0);
+    MqttSocket remote = connectRemote().subscribe("#", 0);
 
     Flows.publishAround(relais, "p/good", "x".repeat(5_000));
-    here().publish("p/good", Flows.END, 1);
+    connectLocal().publish("p/good", Flows.END, 1);
 
     assertThat(drain(remote)).isEqualTo(Flows.numbers(999));
     awaitState("'rejected':1,'backlog':0");
@@ -536,24 +544,24 @@ class BridgeTest {
   }
 
   @Test
-  void a_good_message_is_found_behind_many_refused_ones() throws IOException {
+  void a_valid_message_queued_behind_many_refused_ones_is_delivered() throws IOException {
     startMosquitto(acl("topic write there/good"));
     startBridge("");
-    MqttSocket remote = there().subscribe("#", 0);
+    MqttSocket remote = connectRemote().subscribe("#", 0);
 
-    Flows.publish(here(), "here/bad", 2, 0, 1_100);
-    here().publish("here/good", "1", 2);
+    Flows.publish(connectLocal(), "here/bad", 2, 0, 1_100);
+    connectLocal().publish("here/good", "1", 2);
 
     assertThat(next(remote)).isEqualTo("there/good 1 0");
     awaitState("'rejected':1100,'backlog':0");
   }
 
   @Test
-  void a_backlog_outlasts_a_wrong_acl_and_its_first_message_can_be_skipped() throws IOException {
+  void a_backlog_survives_a_wrong_acl_and_its_first_message_can_be_skipped() throws IOException {
     startMosquitto(acl(""));
     startBridge("");
-    MqttSocket remote = there().subscribe("#", 0);
-    Flows.publish(here(), "here/a", 1, -1, 500);
+    MqttSocket remote = connectRemote().subscribe("#", 0);
+    Flows.publish(connectLocal(), "here/a", 1, -1, 500);
     awaitError("not authorized");
     soon(() -> api.post("/api/v1/bridges/b/skip", "").is(200));
     awaitState("'rejected':1,'backlog':500");
@@ -562,22 +570,22 @@ class BridgeTest {
     Commands.run("kill", "-HUP", "" + mosquitto.process().pid());
 
     awaitState("'backlog':0");
-    here().publish("here/a", Flows.END, 1);
+    connectLocal().publish("here/a", Flows.END, 1);
     assertThat(drain(remote)).isEqualTo(Flows.numbers(500));
   }
 
   @ParameterizedTest
   @CsvSource({"5, 2", "3.1.1, 0"})
-  void a_broker_without_retained_messages_and_qos_2_gets_what_it_can_take(String protocol, int qos)
-      throws IOException {
+  void messages_are_downgraded_for_a_broker_without_retain_and_qos_2_support(
+      String protocol, int qos) throws IOException {
     startMosquitto("retain_available false", "max_qos 1");
     startRelais(
         "bridges.b. url=%s protocol=%s state-topic=online topics.0.filter=a topics.0.qos=2",
         mosquitto.url(), protocol);
-    MqttSocket remote = there().subscribe("a", 0);
+    MqttSocket remote = connectRemote().subscribe("a", 0);
     awaitConnected(api, "bridges", "b", true);
 
-    here().publishRetained("a", "1", qos);
+    connectLocal().publishRetained("a", "1", qos);
 
     assertThat(next(remote)).isEqualTo("a 1 0");
     awaitState("'rejected':0,'backlog':0");
@@ -588,21 +596,21 @@ class BridgeTest {
   void an_old_retained_value_does_not_return_while_a_slow_backlog_crosses(String protocol)
       throws IOException {
     startMosquitto();
-    there().publishRetained("r", "old", 1);
+    connectRemote().publishRetained("r", "old", 1);
     startRelais("");
     String bridge =
         "{'url': '%s', 'protocol': '%s', 'rate': 20, 'topics': [{'filter': '#', 'direction': 'both'}]}";
     change(api, "bridges.b", bridge.formatted("mqtt://127.0.0.1:1", protocol));
-    Flows.publish(here(), "a", 1, 0, 125);
-    here().publishRetained("r", "new", 1);
-    MqttSocket local = here().subscribe("r", 1);
+    Flows.publish(connectLocal(), "a", 1, 0, 125);
+    connectLocal().publishRetained("r", "new", 1);
+    MqttSocket local = connectLocal().subscribe("r", 1);
     assertThat(next(local)).isEqualTo("r new 1");
 
     change(api, "bridges.b", bridge.formatted(mosquitto.url(), protocol));
 
     awaitState("'backlog':0");
-    assertThat(next(there().subscribe("r", 1))).isEqualTo("r new 1");
-    there().publishRetained("r", Flows.END, 1);
+    assertThat(next(connectRemote().subscribe("r", 1))).isEqualTo("r new 1");
+    connectRemote().publishRetained("r", Flows.END, 1);
     assertThat(
             Stream.generate(() -> text(local.receive()))
                 .takeWhile(payload -> !payload.equals(Flows.END)))
@@ -610,21 +618,21 @@ class BridgeTest {
   }
 
   @Test
-  void a_value_that_both_brokers_have_changed_ends_the_same_on_both() throws IOException {
+  void a_retained_value_that_changed_on_both_brokers_converges() throws IOException {
     startMosquitto();
     startRelais("");
     String bridge = "{'url': '%s', 'topics': [{'filter': 'r', 'direction': 'both'}]}";
     change(api, "bridges.b", bridge.formatted(mosquitto.url()));
     awaitConnected(api, "bridges", "b", true);
     change(api, "bridges.b", bridge.formatted("mqtt://127.0.0.1:1"));
-    there().publishRetained("r", "theirs", 1);
-    MqttSocket local = here().publishRetained("r", "ours", 1).subscribe("r", 0);
+    connectRemote().publishRetained("r", "theirs", 1);
+    MqttSocket local = connectLocal().publishRetained("r", "ours", 1).subscribe("r", 0);
 
     change(api, "bridges.b", bridge.formatted(mosquitto.url()));
 
     assertThat(List.of(next(local), next(local), next(local)))
         .containsExactly("r ours 0", "r theirs 0", "r ours 0");
-    assertThat(next(there().subscribe("r", 0))).isEqualTo("r ours 0");
+    assertThat(next(connectRemote().subscribe("r", 0))).isEqualTo("r ours 0");
   }
 
   @ParameterizedTest
@@ -632,7 +640,7 @@ class BridgeTest {
   void more_retained_messages_arrive_than_the_queue_of_mosquitto_holds(String protocol)
       throws IOException {
     startMosquitto("max_queued_messages 1000");
-    MqttSocket remote = there();
+    MqttSocket remote = connectRemote();
     Flows.numbers(3_000).forEach(i -> remote.publishRetained("r/" + i, "x", 1));
 
     startRelais(
@@ -649,7 +657,7 @@ class BridgeTest {
   void over_secure_websocket_a_refused_filter_is_named_and_the_others_work() throws IOException {
     Certificates files = Certificates.make(folder.resolve("tls"));
     var other =
-        closing(
+        closeAfterTest(
             EmbeddedRelais.start(
                 keys(
                     "listeners.1. transport=secure-websocket bind=127.0.0.2:0 tls.certificate=%s tls.key=%s authorization.rules.0. effect=allow action=all filter=a",
@@ -658,7 +666,7 @@ class BridgeTest {
         "bridges.b. url=wss://127.0.0.2:%d/mqtt ca=%s check-host-name=false topics.0.filter=b topics.0.direction=in topics.1.filter=a topics.1.direction=in",
         other.listener(1).getPort(), files.authority());
     awaitConnected(api, "bridges", "b", true);
-    MqttSocket local = here().subscribe("a", 1);
+    MqttSocket local = connectLocal().subscribe("a", 1);
 
     other.clients().connected(MQTT_5).publish("a", "x".repeat(100_000), 1);
 
@@ -667,10 +675,10 @@ class BridgeTest {
   }
 
   @Test
-  void a_cloud_that_wants_alpn_and_plain_mqtt_3_gets_them() throws Exception {
+  void the_bridge_offers_alpn_and_falls_back_to_plain_mqtt_3_for_a_cloud_broker() throws Exception {
     Certificates files = Certificates.make(folder.resolve("tls"));
     var server =
-        closing(
+        closeAfterTest(
             new ClientTls(null, files.certificate(), files.key())
                 .context()
                 .getServerSocketFactory()
@@ -681,7 +689,7 @@ class BridgeTest {
         server.getLocalPort(), files.authority());
 
     for (int level : List.of(5, 0x84, 4, 5, 0x84, 4)) {
-      var socket = closing((SSLSocket) server.accept());
+      var socket = closeAfterTest((SSLSocket) server.accept());
       socket.setHandshakeApplicationProtocolSelector((_, offered) -> offered.getFirst());
       assertThat(socket.getInputStream().readNBytes(9)[8] & 0xFF).isEqualTo(level);
       assertThat(socket.getApplicationProtocol()).isEqualTo("x-amzn-mqtt-ca");

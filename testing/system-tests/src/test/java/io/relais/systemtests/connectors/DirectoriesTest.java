@@ -65,7 +65,7 @@ class DirectoriesTest {
       "37ed63206cdbaf3f6675549dadf40ba61f411d59ec57ec7c12e439a317d5d39b";
 
   /// A user name with characters that are special in SQL, LDAP DNs and LDAP filters.
-  private static final String ODD = "o'd\\d,(*)+é";
+  private static final String SPECIAL_NAME = "o'd\\d,(*)+é";
 
   private static final String QUERY = "SELECT username, password_hash, salt FROM mqtt_user WHERE ";
   private static final AtomicInteger IDS = new AtomicInteger();
@@ -99,7 +99,7 @@ class DirectoriesTest {
     postgres = new PostgresProcess(postgresFolder);
     postgres.query(
         "CREATE EXTENSION citext; CREATE TABLE mqtt_user (username citext, password_hash text, salt text, clientid text);"
-            + rows(ODD));
+            + rows(SPECIAL_NAME));
     mariaDb =
         RealServer.mariaDb(
             Files.createDirectory(folder.resolve("mariadb")),
@@ -114,7 +114,7 @@ class DirectoriesTest {
             CREATE OR REPLACE USER strict IDENTIFIED BY 'strict' REQUIRE SSL;
             GRANT SELECT ON mqtt.* TO strict;
             """
-                .formatted(rows(ODD.replace("\\", "\\\\")), PostgresProcess.PASSWORD),
+                .formatted(rows(SPECIAL_NAME.replace("\\", "\\\\")), PostgresProcess.PASSWORD),
             "ssl-cert=" + certificates.certificate(),
             "ssl-key=" + certificates.key());
     startRedis();
@@ -138,7 +138,7 @@ class DirectoriesTest {
             "tls-cert-file " + certificates.certificate(),
             "tls-key-file " + certificates.key());
     try (var jedis = new Jedis("127.0.0.1", redis.port())) {
-      for (String name : List.of("ann", ODD)) {
+      for (String name : List.of("ann", SPECIAL_NAME)) {
         jedis.hset("mqtt_user:" + name, Map.of("password_hash", HASH, "salt", "pepper"));
       }
     }
@@ -164,7 +164,7 @@ class DirectoriesTest {
             + account("relais", "relais", "services", PostgresProcess.PASSWORD)
             + "dn: cn=night,dc=example\nobjectClass: groupOfNames\ncn: night\nmember: uid=ann,dc=example\n\n"
             + account("ann", "ann", "mqtt", "secret")
-            + account("o'd\\5Cd\\2C(*)\\2Bé", ODD, "mqtt", "secret")
+            + account("o'd\\5Cd\\2C(*)\\2Bé", SPECIAL_NAME, "mqtt", "secret")
             + account("outsider", "outsider", "sales", "secret")
             + account("twin1", "twin1\nuid: twin", "mqtt", "secret")
             + account("twin2", "twin2\nuid: twin", "mqtt", "secret");
@@ -252,10 +252,10 @@ class DirectoriesTest {
 
   @ParameterizedTest
   @EnumSource
-  void only_the_exact_name_with_its_password_gets_in(Kind kind) {
+  void only_the_exact_user_name_with_its_password_can_log_in(Kind kind) {
     try (var relais = relais(kind)) {
       assertThat(login(relais, "ann", "secret")).isEqualTo(SUCCESS);
-      assertThat(login(relais, ODD, "secret")).isEqualTo(SUCCESS);
+      assertThat(login(relais, SPECIAL_NAME, "secret")).isEqualTo(SUCCESS);
 
       for (String password : new String[] {"wrong", "", null, "\0", "secret\0", "secret ", HASH}) {
         assertThat(login(relais, "ann", password))
@@ -318,7 +318,7 @@ class DirectoriesTest {
         "LDAP_SEARCH | password=other | the service account cannot log in",
         "LDAP_SEARCH | base-dn=dc=missing | the search below dc=missing failed"
       })
-  void a_mistake_in_the_configuration_is_named_before_the_first_login(
+  void a_configuration_error_is_reported_before_the_first_login(
       Kind kind, String key, String problem) {
     try (var relais = relais(kind, key)) {
       soon(() -> assertThat(problem(relais)).contains(problem));
@@ -367,7 +367,7 @@ class DirectoriesTest {
   /// The direct bind uses StartTLS here, and the search uses `ldaps`.
   @ParameterizedTest
   @EnumSource
-  void tls_needs_the_right_authority_and_host_name(Kind kind) {
+  void tls_requires_the_right_ca_and_host_name(Kind kind) {
     String url =
         switch (kind) {
           case POSTGRESQL, MARIADB, LDAP_DIRECT -> "url=" + url(kind);
@@ -411,7 +411,7 @@ class DirectoriesTest {
 
   @ParameterizedTest
   @EnumSource(names = "LDAP_DIRECT", mode = EnumSource.Mode.EXCLUDE)
-  void a_server_that_is_silent_or_talks_nonsense_lets_nobody_in(Kind kind) throws Exception {
+  void logins_fail_if_the_server_is_silent_or_sends_garbage(Kind kind) throws Exception {
     try (var fake = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         var relais =
             relais(
@@ -420,13 +420,13 @@ class DirectoriesTest {
                 "url=" + url(kind).replaceFirst(":\\d+", ":" + fake.getLocalPort()))) {
       assertThat(login(relais, "ann", "secret")).isEqualTo(SERVER_UNAVAILABLE);
 
-      var nonsense = new Thread(() -> talkNonsense(fake));
+      var nonsense = new Thread(() -> sendGarbage(fake));
       nonsense.start();
       assertThat(login(relais, "ann", "secret")).isEqualTo(SERVER_UNAVAILABLE);
     }
   }
 
-  private static void talkNonsense(ServerSocket server) {
+  private static void sendGarbage(ServerSocket server) {
     while (!server.isClosed()) {
       try (Socket socket = server.accept()) {
         socket.getOutputStream().write("+OK\r\n".repeat(100).getBytes(UTF_8));
@@ -478,7 +478,7 @@ class DirectoriesTest {
 
   @ParameterizedTest
   @EnumSource(names = {"MARIADB", "LDAP_SEARCH"})
-  void the_second_server_stands_in_for_the_first(Kind kind) {
+  void logins_fail_over_to_the_second_server_if_the_first_is_down(Kind kind) {
     String dead = "//127.0.0.1:" + ServerProcess.freePort() + ",";
 
     try (var relais = relais(kind, "url=" + url(kind).replace("//", dead))) {
@@ -487,7 +487,7 @@ class DirectoriesTest {
   }
 
   @Test
-  void the_second_server_stands_in_for_a_silent_one() throws IOException {
+  void logins_fail_over_to_the_second_server_if_the_first_is_silent() throws IOException {
     try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         var relais =
             relais(
@@ -499,7 +499,7 @@ class DirectoriesTest {
   }
 
   @Test
-  void a_name_that_the_server_chokes_on_raises_no_alarm() {
+  void a_user_name_that_causes_a_server_error_raises_no_alarm() {
     try (var relais =
         relais(Kind.MARIADB, "query=" + QUERY + "CONVERT(username USING latin1) = ${username}")) {
       assertThat(login(relais, "ann", "secret")).isEqualTo(SUCCESS);
@@ -511,7 +511,7 @@ class DirectoriesTest {
   }
 
   @Test
-  void a_login_that_never_reaches_the_server_ends_no_alarm() throws IOException {
+  void a_login_that_never_reaches_the_server_does_not_clear_the_alarm() throws IOException {
     try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         var relais =
             relais(
@@ -538,7 +538,8 @@ class DirectoriesTest {
   }
 
   @Test
-  void a_redis_without_the_command_auth_does_not_show_the_password() throws IOException {
+  void the_error_from_a_redis_without_the_auth_command_does_not_reveal_the_password()
+      throws IOException {
     try (var renamed =
             RealServer.redis(
                 Files.createDirectory(folder.resolve("renamed")), "rename-command AUTH other");
@@ -629,7 +630,7 @@ class DirectoriesTest {
   }
 
   @Test
-  void mysql_without_the_check_still_uses_tls() {
+  void mysql_in_insecure_mode_still_uses_tls() {
     try (var relais = relais(Kind.MARIADB, "insecure=true", "username=strict", "password=strict")) {
       assertThat(login(relais, "ann", "secret")).isEqualTo(SUCCESS);
     }

@@ -130,7 +130,7 @@ class KafkaTest {
   }
 
   @Test
-  void levels_give_key_and_partition_over_tls_with_a_password() throws Exception {
+  void topic_levels_determine_the_key_and_partition_over_tls_with_a_password() throws Exception {
     create("plant", 3);
     String sink =
         "type=kafka url=kafkas://127.0.0.1:%d topic=plant username=plant ca=%s"
@@ -381,7 +381,7 @@ class KafkaTest {
   }
 
   @Test
-  void a_source_reads_a_late_topic_whole_follows_its_group_and_counts_what_was_deleted(
+  void a_source_reads_all_of_a_new_topic_follows_group_offsets_and_counts_deleted_records(
       @TempDir Path data) throws Exception {
     String source = "type=kafka topic=late group=late url=" + server.url();
     var partition = new TopicPartition("late", 0);
@@ -417,7 +417,7 @@ class KafkaTest {
   }
 
   @Test
-  void a_token_or_a_file_of_properties_signs_in() throws Exception {
+  void a_sink_can_log_in_with_a_token_or_a_properties_file() throws Exception {
     Path file =
         Files.writeString(
             folder.resolve("client.properties"),

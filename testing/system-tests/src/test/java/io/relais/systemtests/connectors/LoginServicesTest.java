@@ -116,7 +116,7 @@ class LoginServicesTest {
   }
 
   @Test
-  void services_can_have_a_private_authority_a_damaged_key_nested_claims_and_headers()
+  void logins_work_with_a_private_ca_a_malformed_jwk_nested_claims_and_custom_headers()
       throws Exception {
     Certificates files = Certificates.make(folder);
     var key = new ECKeyGenerator(Curve.P_256).generate();

@@ -29,7 +29,7 @@ import redis.clients.jedis.params.ClientKillParams;
 class PermissionsTest {
   private static final String TABLE =
       "CREATE TABLE acl (username text, permission text, action text, topic text, qos smallint, rw int); INSERT INTO acl VALUES ('', 'allow', 'all', 'own/%c/#', NULL, 7), ('', 'allow', 'subscribe', 'news', 1, 5), ('other', 'allow', 'all', '#', NULL, 7);";
-  private static final String OF_EMQX =
+  private static final String EMQX_QUERY =
       "SELECT permission, action, topic, qos FROM acl WHERE username = '${username}'";
 
   @TempDir Path folder;
@@ -77,7 +77,7 @@ class PermissionsTest {
       server.query(TABLE);
       checkSql(
           "postgresql://127.0.0.1:" + server.port() + "/postgres",
-          OF_EMQX + " AND inet '127.0.0.1' = ${peerhost}",
+          EMQX_QUERY + " AND inet '127.0.0.1' = ${peerhost}",
           "SELECT 'allow' AS permission, 'all' AS action, ARRAY['#'] AS topics, '^admin' AS clientid_re UNION ALL SELECT permission, left(action, 3), ARRAY['certs/' || chr(36) || '{cert_common_name}', topic], '^me' FROM acl WHERE username = ${username}",
           "SELECT topic FROM acl WHERE rw & $2 > 0 AND username = $1");
     }
@@ -92,7 +92,7 @@ class PermissionsTest {
                 .formatted(TABLE.replace("; ", ";\n"), PostgresProcess.PASSWORD))) {
       checkSql(
           "mysql://127.0.0.1:" + server.port() + "/mqtt",
-          OF_EMQX,
+          EMQX_QUERY,
           "SELECT topic FROM acl WHERE username = ? AND rw & ? > 0");
     }
   }

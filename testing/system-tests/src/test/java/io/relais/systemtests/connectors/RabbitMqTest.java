@@ -103,7 +103,7 @@ class RabbitMqTest {
   }
 
   @Test
-  void topics_become_routing_keys_and_what_rabbitmq_does_not_take_is_counted() throws Exception {
+  void topics_become_routing_keys_and_rejected_messages_are_counted() throws Exception {
     try (Connection connection = connect();
         var relais =
             EmbeddedRelais.start(
@@ -169,7 +169,7 @@ class RabbitMqTest {
   }
 
   @Test
-  void tls_checks_the_authority_and_the_name() {
+  void tls_verifies_the_ca_and_the_host_name() {
     Flows.assertThatTlsChecks("type=rabbitmq", "amqps", SECURE_PORT, files);
   }
 
@@ -218,7 +218,7 @@ class RabbitMqTest {
   }
 
   @Test
-  void dots_response_topics_and_correlation_data_survive_the_way_there_and_back() throws Exception {
+  void dots_response_topics_and_correlation_data_survive_a_round_trip() throws Exception {
     try (Connection connection = connect()) {
       Channel channel = connection.createChannel();
       channel.queueDeclare("calls", true, false, false, Map.of());
@@ -255,7 +255,7 @@ class RabbitMqTest {
   }
 
   @Test
-  void a_certificate_alone_signs_in() {
+  void a_client_certificate_is_enough_to_log_in() {
     try (var relais =
         EmbeddedRelais.start(
             keys(

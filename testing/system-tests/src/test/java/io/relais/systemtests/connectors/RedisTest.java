@@ -72,7 +72,7 @@ class RedisTest {
   }
 
   @Test
-  void a_level_names_the_stream_and_a_bad_name_blocks_nothing() {
+  void a_topic_level_names_the_stream_and_a_bad_name_blocks_nothing() {
     try (var redis = new Jedis("127.0.0.1", server.port());
         var relais =
             EmbeddedRelais.start(
@@ -99,7 +99,7 @@ class RedisTest {
   }
 
   @Test
-  void a_source_acknowledges_only_what_relais_has_stored_or_will_never_take() {
+  void a_source_acknowledges_only_stored_or_permanently_rejected_entries() {
     try (var redis = new Jedis("127.0.0.1", server.port());
         var relais =
             EmbeddedRelais.start(
@@ -150,7 +150,7 @@ class RedisTest {
   }
 
   @Test
-  void tls_checks_the_authority_and_the_name() {
+  void tls_verifies_the_ca_and_the_host_name() {
     Flows.assertThatTlsChecks("type=redis stream=a", "rediss", SECURE_PORT, files);
   }
 
@@ -181,7 +181,7 @@ class RedisTest {
   }
 
   @Test
-  void a_running_source_takes_over_what_a_former_leader_has_read() {
+  void a_running_source_claims_the_pending_entries_of_a_former_leader() {
     try (var redis = new Jedis("127.0.0.1", server.port());
         var relais =
             EmbeddedRelais.start(
@@ -224,7 +224,8 @@ class RedisTest {
   }
 
   @Test
-  void a_source_counts_what_was_trimmed_and_reads_from_a_full_server(@TempDir Path data) {
+  void a_source_counts_trimmed_entries_and_reads_from_a_server_that_is_out_of_memory(
+      @TempDir Path data) {
     String source = "type=redis stream=trimmed url=" + server.url();
     Flows.runSource(data, source, "'connected':true");
     try (var redis = new Jedis("127.0.0.1", server.port())) {
@@ -242,7 +243,7 @@ class RedisTest {
   }
 
   @Test
-  void a_ring_of_two_rules_ends() {
+  void a_message_loop_through_two_rules_is_broken() {
     try (var relais =
         EmbeddedRelais.start(
             keys(

@@ -30,7 +30,7 @@ class RefusalsTest {
 
   @AutoClose private final FakeHttpServer service = new FakeHttpServer().on("/", this::respond);
   private final String url = service.url();
-  private final List<Integer> taken = new CopyOnWriteArrayList<>();
+  private final List<Integer> accepted = new CopyOnWriteArrayList<>();
   private volatile ToIntFunction<List<Integer>> status = _ -> 204;
   private EmbeddedRelais relais;
   private Api api;
@@ -44,7 +44,7 @@ class RefusalsTest {
             .toList();
     int statusCode = numbers.isEmpty() ? 204 : status.applyAsInt(numbers);
     if (statusCode == 204) {
-      taken.addAll(numbers);
+      accepted.addAll(numbers);
     }
     return new Response(statusCode);
   }
@@ -65,12 +65,12 @@ class RefusalsTest {
               .formatted(url));
       Flows.change(api, "telemetry.rules.r", "{'filter': 'p/{device}', 'to': ['s']}");
     } else {
-      hook(url);
+      configureWebhook(url);
     }
     return relais.clients().connected(MQTT_5);
   }
 
-  private void hook(String to) {
+  private void configureWebhook(String to) {
     Flows.change(
         api,
         "webhooks",
@@ -78,8 +78,8 @@ class RefusalsTest {
             .formatted(to));
   }
 
-  private void awaitEnd(String list, int numbers, int dropped) {
-    soon(() -> assertThat(taken).isEqualTo(Flows.numbers(numbers)));
+  private void awaitDelivery(String list, int numbers, int dropped) {
+    soon(() -> assertThat(accepted).isEqualTo(Flows.numbers(numbers)));
     Flows.awaitState(
         api,
         list,
@@ -89,14 +89,14 @@ class RefusalsTest {
 
   @ParameterizedTest
   @CsvSource({"sinks, 409", "webhooks, 400"})
-  void one_refused_message_among_a_thousand_is_kept_and_the_others_arrive_once(
+  void one_refused_message_among_a_thousand_is_recorded_and_the_others_arrive_once(
       String list, int code) {
     status = numbers -> numbers.contains(-1) ? code : 204;
     start(list);
 
     Flows.publishAround(relais, "p/bad", "-1");
 
-    awaitEnd(list, 999, 1);
+    awaitDelivery(list, 999, 1);
     assertThat(api.get("/api/v1/" + list + "/s/failures").is(200).body())
         .contains("p/bad", "refused", "" + code);
     api.post("/api/v1/" + list + "/s/skip", "").is(409);
@@ -114,30 +114,30 @@ class RefusalsTest {
 
     soon(() -> api.post("/api/v1/" + list + "/s/skip", "").is(200));
 
-    soon(() -> assertThat(taken).containsExactly(0, 1, 2));
+    soon(() -> assertThat(accepted).containsExactly(0, 1, 2));
     assertThat(api.get("/api/v1/" + list + "/s/failures").body()).contains("p/bad", "skipped");
   }
 
   @Test
-  void the_parts_of_a_batch_that_were_taken_are_not_repeated() {
+  void the_accepted_parts_of_a_split_batch_are_not_sent_again() {
     var parts = new AtomicInteger();
     status = numbers -> numbers.size() > 10 ? 413 : parts.incrementAndGet() % 3 == 0 ? 429 : 204;
 
     Flows.publish(start("sinks"), "p/good", 1, 0, 40);
 
-    awaitEnd("sinks", 40, 0);
+    awaitDelivery("sinks", 40, 0);
   }
 
   @Test
   void a_changed_webhook_keeps_its_events_and_a_removed_one_loses_its_metrics() {
     MqttSocket client = start("webhooks");
-    hook("http://127.0.0.1:" + ServerProcess.freePort());
+    configureWebhook("http://127.0.0.1:" + ServerProcess.freePort());
     Flows.publish(client, "p/good", 1, 0, 5);
     Flows.awaitState(api, "webhooks", "nothing is listening");
 
-    hook(url);
+    configureWebhook(url);
 
-    awaitEnd("webhooks", 5, 0);
+    awaitDelivery("webhooks", 5, 0);
     soon(() -> assertThat(api.get("/metrics").body()).contains("webhook=\"s\""));
     Flows.change(api, "webhooks", "null");
     soon(() -> assertThat(api.get("/metrics").body()).doesNotContain("webhook=\"s\""));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 ///
 /// Owner: the test thread. Playwright must be used from a single thread.
 final class Chromium implements BeforeAllCallback {
-  private static final List<Path> WHERE =
+  private static final List<Path> EXECUTABLES =
       List.of(
           // The same engine without the browser UI, which is more expensive than most pages.
           Path.of("/usr/bin/chromium-headless-shell"),
@@ -58,11 +58,13 @@ final class Chromium implements BeforeAllCallback {
 
   private static AutoCloseable start() {
     Path chromium =
-        WHERE.stream()
+        EXECUTABLES.stream()
             .filter(Files::isExecutable)
             .findFirst()
             .orElseThrow(
-                () -> new AssertionError("there is no Chromium: " + WHERE + "; install chromium"));
+                () ->
+                    new AssertionError(
+                        "there is no Chromium: " + EXECUTABLES + "; install chromium"));
     Playwright playwright =
         Playwright.create(
             new Playwright.CreateOptions().setEnv(Map.of("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")));

@@ -51,19 +51,19 @@ class ClientsPageTest {
       for (int i = 0; i < 5; i++) {
         connect("twin");
       }
-      visitor.turn("/devices?only=duplicate");
+      visitor.switchTo("/devices?only=duplicate");
       assertThat(visitor.page()).hasURL(visitor.base() + "/clients?only=duplicate");
       main.getByText("twin").click();
       assertThat(main).containsText("Two devices are probably using this client ID");
 
-      visitor.turn("/");
+      visitor.switchTo("/");
       assertThat(main.locator(".stat:has-text('Messages in') .stat-value"))
           .hasText(Pattern.compile("^[1-9][\\d.]* /min$"));
     }
   }
 
   @Test
-  void one_list_has_refused_clients_and_sessions_on_all_its_pages() {
+  void the_client_list_shows_refused_clients_and_sessions_across_all_its_pages() {
     api.post("/api/v1/bans", json("{'kind': 'client', 'value': 'burglar'}")).is(201);
     MqttSocket burglar = clients.open(MQTT_3_1_1);
     burglar.sendConnect("burglar", options -> options);
@@ -74,14 +74,14 @@ class ClientsPageTest {
     // A refused client has no session.
     try (Visitor visitor =
         Visitor.of(relais).expecting(fault -> fault.contains("status of 404")).signedIn()) {
-      Locator main = visitor.turn("/devices").page().locator("main");
+      Locator main = visitor.switchTo("/devices").page().locator("main");
 
       main.locator("a[href='/clients']").click();
       assertThat(main.locator("tr:has-text('burglar')")).containsText("Banned");
       main.getByText("lamp-198").scrollIntoViewIfNeeded();
       assertThat(main.locator("tbody input[type=checkbox]")).hasCount(101);
 
-      visitor.turn("/devices/burglar");
+      visitor.switchTo("/devices/burglar");
       assertThat(main.locator(".card:has(h2:text-is('Login refused'))")).containsText("Banned");
       visitor.page().goBack();
       assertThat(visitor.heading("Clients")).isVisible();
@@ -89,7 +89,7 @@ class ClientsPageTest {
   }
 
   @Test
-  void a_stuck_message_and_the_keys_of_a_key_are_named() {
+  void a_stuck_message_and_the_api_keys_created_by_another_key_are_shown() {
     MqttSocket device = connect("esp").subscribe("#", 1);
     MqttSocket publisher = connect("control").publish("firmware", "x".repeat(300), 1);
     device.expectPublish();
@@ -104,10 +104,10 @@ class ClientsPageTest {
         .post("/api/v1/keys", json("{'name': 'gateway', 'role': 'viewer'}"))
         .is(201);
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
-      Locator main = visitor.turn("/clients/esp").page().locator("main");
+      Locator main = visitor.switchTo("/clients/esp").page().locator("main");
       assertThat(main).containsText("has not acknowledged a message on firmware");
 
-      visitor.turn("/keys").button("Remove API key maker").click();
+      visitor.switchTo("/keys").button("Remove API key maker").click();
       assertThat(visitor.dialog()).containsText("gateway");
       visitor.dialog().getByText("Also revoke these API keys").click();
       visitor.dialog().locator("button:text-is('Remove'), button:has(:text-is('Remove'))").click();

@@ -43,7 +43,7 @@ class EntryFormsTest {
       Api.ready(remote)
           .post("/api/v1/users", Api.json("{'username': 'ann', 'password': 'anns password'}"))
           .is(201);
-      visitor.turn("/bridges").button("Add bridge").click();
+      visitor.switchTo("/bridges").button("Add bridge").click();
       input(visitor, "Name").fill("garage");
       input(visitor, "URL").fill("mqtt://127.0.0.1:" + remote.tcp().getPort());
       input(visitor, "Topic filter").fill("door/#");
@@ -75,9 +75,9 @@ class EntryFormsTest {
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       Locator add = visitor.page().locator("main button:text-matches('Ajouter|Añadir')");
       for (String language : List.of("fr", "es")) {
-        visitor.speak(language);
+        visitor.selectLanguage(language);
         for (String path : List.of("/bridges", "/queues", "/webhooks", "/listeners", "/sinks")) {
-          EveryPageTest.settle(visitor.turn(path).page());
+          EveryPageTest.settle(visitor.switchTo(path).page());
           assertThat(add).hasCount(path.equals("/queues") ? 2 : 1);
           for (Locator button : add.all()) {
             button.click();
@@ -110,10 +110,10 @@ class EntryFormsTest {
   }
 
   @Test
-  void a_webhook_keeps_one_that_somebody_else_has_added_meanwhile() throws IOException {
+  void saving_a_webhook_preserves_another_webhook_that_was_added_concurrently() throws IOException {
     try (var service = new Service();
         Visitor visitor = Visitor.of(relais).signedIn()) {
-      visitor.turn("/webhooks").button("Add webhook").click();
+      visitor.switchTo("/webhooks").button("Add webhook").click();
       input(visitor, "Name").fill("office");
       input(visitor, "URL").fill(service.url());
       input(visitor, "message.published").check();
@@ -153,7 +153,7 @@ class EntryFormsTest {
     try (Visitor visitor =
         Visitor.of(relais).expecting(fault -> fault.contains("400")).signedIn()) {
       for (String kind : List.of("queue", "stream")) {
-        visitor.turn("/queues").button("Add " + kind).click();
+        visitor.switchTo("/queues").button("Add " + kind).click();
         input(visitor, "Name").fill(kind);
         input(visitor, "Topic filter").fill("#/jobs");
         test(visitor, "is not a topic filter");
@@ -193,7 +193,7 @@ class EntryFormsTest {
       SocketAddress first = fresh.serving().getFirst().address();
       String bind = "127.0.0.1:" + ServerProcess.freePort();
 
-      visitor.turn("/listeners").button("Add listener").click();
+      visitor.switchTo("/listeners").button("Add listener").click();
       input(visitor, "Address").fill("127.0.0.1:" + relais.tcp().getPort());
       test(visitor, "cannot listen");
       input(visitor, "Address").fill(bind);
@@ -216,11 +216,11 @@ class EntryFormsTest {
   }
 
   @Test
-  void a_listener_that_the_api_cannot_save_becomes_lines_for_the_file(@TempDir Path folder)
-      throws IOException {
+  void a_listener_that_the_api_cannot_save_is_shown_as_yaml_for_the_config_file(
+      @TempDir Path folder) throws IOException {
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       String bind = "127.0.0.1:" + ServerProcess.freePort();
-      visitor.turn("/listeners").button("Add listener").click();
+      visitor.switchTo("/listeners").button("Add listener").click();
       assertThat(visitor.dialog()).containsText("listeners is set in");
 
       input(visitor, "Address").fill(bind);
@@ -239,11 +239,11 @@ class EntryFormsTest {
   }
 
   @Test
-  void a_key_shows_whether_it_was_used() {
+  void an_api_key_shows_whether_it_was_used() {
     String key =
         api.post("/api/v1/keys", Api.json("{'name': 'k', 'role': 'viewer'}")).is(201).text("key");
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
-      Locator used = visitor.turn("/keys").page().locator("tbody td").nth(4);
+      Locator used = visitor.switchTo("/keys").page().locator("tbody td").nth(4);
       assertThat(used).hasText("none recorded");
 
       api.as(key).get("/api/v1/nodes").is(200);
@@ -270,7 +270,7 @@ class EntryFormsTest {
       Locator badges = visitor.page().locator("main .badge:text-is('Declared')");
       for (String path :
           List.of("/keys", "/boards", "/rules", "/configuration?q=jobs", "/queues")) {
-        EveryPageTest.settle(visitor.turn(path).page());
+        EveryPageTest.settle(visitor.switchTo(path).page());
         assertThat(badges.first()).isVisible();
       }
       visitor.button("jobs").click();
@@ -278,9 +278,9 @@ class EntryFormsTest {
       assertThat(visitor.dialog()).containsText(warning);
       visitor.page().keyboard().press("Escape");
       visitor.page().keyboard().press("Escape");
-      assertThat(visitor.turn("/authorization").page().locator("main")).containsText(warning);
+      assertThat(visitor.switchTo("/authorization").page().locator("main")).containsText(warning);
 
-      visitor.turn("/users");
+      visitor.switchTo("/users");
       assertThat(visitor.page().locator("tr:has-text('ann')")).containsText("Declared");
       assertThat(badges).hasCount(1);
       visitor.page().locator("tr:has-text('ann') button").last().click();

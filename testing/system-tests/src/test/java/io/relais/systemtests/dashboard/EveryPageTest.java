@@ -103,7 +103,7 @@ class EveryPageTest {
   private final Api api = Api.ready(relais);
 
   @BeforeAll
-  void something_to_see() {
+  void createSampleData() {
     api.put("/api/v1/rules/plant", Api.json("{'filter': 'plant/{machine}/{field}'}")).is(204);
     HistoryPagesTest.publish(api, "plant/boiler/state", "{broken");
     MqttSocket boiler = clients.open(ProtocolVersion.MQTT_5);
@@ -145,7 +145,7 @@ class EveryPageTest {
   }
 
   @Test
-  void every_page_is_there_in_english_and_breaks_no_rule_of_accessibility() throws IOException {
+  void every_page_loads_in_english_without_accessibility_violations() throws IOException {
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       List<String> problems = new ArrayList<>();
       for (String path : PAGES) {
@@ -192,7 +192,7 @@ class EveryPageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"fr-FR", "es-ES"})
-  void every_page_is_there_in_the_other_languages_and_fits_a_phone(String locale) {
+  void every_page_loads_in_the_other_languages_and_fits_a_phone(String locale) {
     try (Visitor visitor =
         Visitor.of(relais.api(), locale, ColorScheme.LIGHT, 360, 740).signedIn()) {
       assertThat(PAGES.stream().flatMap(path -> visit(visitor, path, locale).stream())).isEmpty();
@@ -200,7 +200,7 @@ class EveryPageTest {
   }
 
   @Test
-  void a_viewer_reaches_the_tabs_of_entries_whose_first_page_is_for_operators() {
+  void a_viewer_can_open_the_other_tabs_of_menu_entries_whose_first_tab_is_for_operators() {
     api.post(
             "/api/v1/accounts",
             Api.json("{'username': 'vera', 'password': 'veras password', 'role': 'viewer'}"))
@@ -213,7 +213,7 @@ class EveryPageTest {
       assertThat(page.locator("nav.tabs a"))
           .hasText(new String[] {"Subscriptions", "Topic metrics", "WebSocket client"});
 
-      visitor.turn("/plugins");
+      visitor.switchTo("/plugins");
       assertThat(page.locator("#nav [aria-current]")).hasText("Plugins");
       assertThat(page.locator("a[href='/configuration'], a[href='/rewrite'], a[href='/users']"))
           .hasCount(0);
@@ -266,7 +266,7 @@ class EveryPageTest {
   /// @return the problems found on the page
   private static List<String> visit(Visitor visitor, String path, String locale) {
     List<String> problems = new ArrayList<>();
-    visitor.turn(path);
+    visitor.switchTo(path);
     settle(visitor.page());
     Map<?, ?> seen =
         (Map<?, ?>)

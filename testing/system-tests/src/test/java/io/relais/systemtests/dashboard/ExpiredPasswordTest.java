@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("browser")
 class ExpiredPasswordTest {
   @Test
-  void the_page_and_the_api_say_that_it_has_expired_and_what_to_do(@TempDir Path folder)
+  void the_page_and_the_api_report_the_expired_password_and_how_to_reset_it(@TempDir Path folder)
       throws IOException {
     Path clock = Files.writeString(folder.resolve("clock"), "+0");
     var at = new InetSocketAddress(InetAddress.getLoopbackAddress(), ServerProcess.freePort());

@@ -50,7 +50,7 @@ class FirstStepsTest {
   }
 
   @Test
-  void the_six_lessons_show_what_they_say_and_leave_nothing_behind() {
+  void the_six_lessons_behave_as_described_and_leave_nothing_behind() {
     try (var relais = EmbeddedRelais.start();
         Api api = Api.ready(relais);
         Visitor visitor = Visitor.of(relais).signedIn()) {
@@ -131,7 +131,7 @@ class FirstStepsTest {
       shows(visitor, "phone", "1", "2", "3");
       assertThat(broker).not().containsText("waiting");
 
-      visitor.turn("/");
+      visitor.switchTo("/");
       awaitCount(api, "clients?filter=learn-", 0);
       awaitCount(api, "devices?filter=learn-", 0);
     }
@@ -143,7 +143,7 @@ class FirstStepsTest {
         Api api = Api.ready(cluster.node("n2"));
         Visitor visitor = Visitor.of(cluster.node("n2")).signedIn()) {
       press(
-          visitor.turn("/learn?tab=will"),
+          visitor.switchTo("/learn?tab=will"),
           "Let the phone watch the sensor",
           "Connect the sensor with a will");
       assertThat(visitor.page().locator(".actor-broker")).containsText("Last will stored");
@@ -151,24 +151,26 @@ class FirstStepsTest {
       press(visitor, "Pull the plug");
 
       shows(visitor, "phone", "online", "offline");
-      visitor.turn("/connect");
+      visitor.switchTo("/connect");
       awaitCount(api, "clients?filter=learn-", 0);
     }
   }
 
   @Test
-  void two_students_do_not_meet_and_one_who_leaves_removes_only_their_own() {
+  void two_students_are_isolated_and_leaving_removes_only_that_students_data() {
     try (var relais = EmbeddedRelais.start();
         Api api = Api.ready(relais);
         Visitor ann = Visitor.of(relais).signedIn();
         Visitor bob = Visitor.of(relais).signedIn()) {
-      press(ann.turn("/learn?tab=retained"), "Publish 20 and retain it");
+      press(ann.switchTo("/learn?tab=retained"), "Publish 20 and retain it");
       press(
-          bob.turn("/learn?tab=retained"), "Publish 20 and retain it", "Publish 21 and retain it");
+          bob.switchTo("/learn?tab=retained"),
+          "Publish 20 and retain it",
+          "Publish 21 and retain it");
       shows(bob, "broker", "21");
       shows(ann, "broker", "20");
 
-      bob.turn("/");
+      bob.switchTo("/");
 
       awaitCount(api, "retained?filter=learn/%23", 1);
       awaitCount(api, "clients?filter=learn-", 1);
@@ -183,7 +185,7 @@ class FirstStepsTest {
       api.post("/api/v1/users", Api.json("{'username': 'ann', 'password': 'anns password'}"))
           .is(201);
       allowOnly(api, "plant/#");
-      Page page = visitor.turn("/learn?tab=retained").page();
+      Page page = visitor.switchTo("/learn?tab=retained").page();
 
       press(visitor, "Publish 20 and retain it");
       assertThat(page.locator("main")).containsText("The broker refused the login");
@@ -214,7 +216,7 @@ class FirstStepsTest {
       page.locator("main .notice").getByText("Topics").click();
       assertThat(page.locator(".topics-panel .chart").first()).isVisible();
       assertThat(page.locator("main")).containsText("The sample home is running in this tab");
-      visitor.turn("/devices").page().getByText("Sample plug").click();
+      visitor.switchTo("/devices").page().getByText("Sample plug").click();
       page.locator("[role=switch]").click();
       visitor.button("Confirm and send").click();
       assertThat(page.locator(".home-value")).hasText(new String[] {"Off", "0 W"});
@@ -233,7 +235,7 @@ class FirstStepsTest {
 
   /// Through an SSH tunnel, the listener's port number refers to a port on the user's own machine.
   @Test
-  void a_lesson_and_the_sample_home_use_the_dashboards_port_if_the_listeners_leads_elsewhere() {
+  void lessons_and_the_sample_home_use_the_dashboard_port_if_the_listener_port_is_another_broker() {
     try (var relais = EmbeddedRelais.start("node.id=server");
         var laptop = EmbeddedRelais.start("node.id=laptop");
         Api api = Api.ready(relais);
@@ -250,14 +252,14 @@ class FirstStepsTest {
           "**/api/v1/listeners*",
           route -> route.fulfill(new Route.FulfillOptions().setBody(listeners)));
 
-      press(visitor.signedIn().turn("/learn?tab=retained"), "Publish 20 and retain it");
+      press(visitor.signedIn().switchTo("/learn?tab=retained"), "Publish 20 and retain it");
       assertThat(page.locator("main")).containsText("The broker refused the login");
       page.getByLabel("MQTT user").fill("ann");
       page.getByLabel("MQTT password").fill("anns password");
       press(visitor, "Try again");
       shows(visitor, "broker", "20");
 
-      press(visitor.turn("/connect"), "Start the sample home");
+      press(visitor.switchTo("/connect"), "Start the sample home");
       awaitCount(api, "clients?filter=sample-", 9);
       awaitCount(api, "clients?filter=learn-", 0);
     }
@@ -271,14 +273,14 @@ class FirstStepsTest {
             Visitor.of(relais)
                 .expecting(fault -> fault.contains("WebSocket connection"))
                 .signedIn()) {
-      press(visitor.turn("/learn"), "Connect both devices");
+      press(visitor.switchTo("/learn"), "Connect both devices");
 
       assertThat(visitor.page().locator("main")).containsText("transport: websocket");
     }
   }
 
   @Test
-  void the_menu_leads_to_lines_that_work_as_they_are_shown(@TempDir Path folder)
+  void the_menu_leads_to_code_snippets_that_work_unchanged(@TempDir Path folder)
       throws IOException {
     try (var relais = EmbeddedRelais.start("listeners.0.allow-anonymous=false");
         Api api = Api.ready(relais);
@@ -296,7 +298,7 @@ class FirstStepsTest {
       String publish = page.getByLabel("mosquitto 2").textContent();
       assertThat(page.locator("main")).containsText("relais start --lan");
       String python =
-          visitor.turn("/connect?tab=python").page().getByLabel("Python 1").textContent();
+          visitor.switchTo("/connect?tab=python").page().getByLabel("Python 1").textContent();
 
       Path mosquittoOutput = run(relais, folder, "sh", "exec " + subscribe);
       awaitCount(api, "subscriptions", 1);

@@ -26,12 +26,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("browser")
 class HistoryPagesTest {
   @Test
-  void a_new_node_keeps_the_history_of_a_topic_and_has_the_curve_after_a_restart(
+  void a_new_node_records_the_history_of_a_topic_and_still_shows_the_chart_after_a_restart(
       @TempDir Path data) {
     try (EmbeddedRelais relais = EmbeddedRelais.start("store=disk", "data=" + data);
         Api api = Api.ready(relais);
         Visitor visitor = Visitor.of(relais).signedIn()) {
-      Page page = visitor.turn("/history").page();
+      Page page = visitor.switchTo("/history").page();
       page.getByText("Choose a topic").click();
       assertThat(page.locator("main")).containsText("Listening");
       publish(api, "plant/nantes/robot", "{\"temperature\": 19.5}");
@@ -54,7 +54,7 @@ class HistoryPagesTest {
     try (EmbeddedRelais relais = EmbeddedRelais.start("store=disk", "data=" + data);
         Api api = Api.ready(relais, Api.PASSWORD);
         Visitor visitor = Visitor.of(relais).signedIn()) {
-      Locator value = visitor.turn("/history").page().locator(".chart-key strong");
+      Locator value = visitor.switchTo("/history").page().locator(".chart-key strong");
       assertThat(value).hasText("22.5");
 
       publish(api, "plant/lyon/press", "{\"temperature\": 23.5}");
@@ -67,7 +67,7 @@ class HistoryPagesTest {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = Api.ready(relais);
         Visitor visitor = Visitor.of(relais).signedIn()) {
-      Page page = visitor.turn("/rules").page();
+      Page page = visitor.switchTo("/rules").page();
       visitor.button("Add database").click();
       input(visitor, "Name").fill("home");
       assertThat(visitor.dialog()).not().containsText("Topic filter");
@@ -93,7 +93,7 @@ class HistoryPagesTest {
       String rain = "'name': 'Rain', 'unit_of_measurement': 'mm', 'stat_cla': 'total_increasing'";
       record(api, "Roof gauge", "sensor", rain, "100", "103", "2");
       awaitSeries(api, 2);
-      Page page = visitor.turn("/history?measurement=front-door&from=-30d").page();
+      Page page = visitor.switchTo("/history?measurement=front-door&from=-30d").page();
       Locator states = page.locator(".chart-timeline .chart-states bdi");
       assertThat(states).hasText(new String[] {"Closed", "Open"});
 
@@ -107,16 +107,16 @@ class HistoryPagesTest {
           .hasText(new String[] {"Front door · Door", "Roof gauge · Rain"});
       assertThat(page.locator(".chart-key strong")).hasText(new String[] {"Closed", "5 mm"});
       assertThat(page.locator("main .curve")).containsText("Consumption per day");
-      visitor.turn("/history?tab=latest&find=front%20door");
+      visitor.switchTo("/history?tab=latest&find=front%20door");
       assertThat(page.locator("main tbody tr")).containsText(new String[] {"Closed"});
-      visitor.turn("/devices").page().getByText("Front door").click();
+      visitor.switchTo("/devices").page().getByText("Front door").click();
       assertThat(states).hasText(new String[] {"Closed", "Open"});
       String tile =
           "{'kind': 'chart', 'title': 'Door', 'measurement': 'front-door', 'field': 'door'}";
       String gauge =
           "{'kind': 'chart', 'title': 'Rain', 'measurement': 'roof-gauge', 'field': 'rain'}";
       api.put("/api/v1/boards/Hall", Api.json("{'tiles': [" + tile + ", " + gauge + "]}")).is(204);
-      visitor.turn("/boards/Hall");
+      visitor.switchTo("/boards/Hall");
       assertThat(states).hasText(new String[] {"Closed", "Open"});
       assertThat(page.locator(".chart-key strong")).hasText(new String[] {"Closed", "5"});
     }
@@ -169,7 +169,7 @@ class HistoryPagesTest {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = Api.ready(relais);
         Visitor visitor = Visitor.of(relais).signedIn()) {
-      Page page = visitor.turn("/topics").page();
+      Page page = visitor.switchTo("/topics").page();
       assertThat(page.locator("main")).containsText("Listening");
       publish(api, "tele/washer/SENSOR", "{\"ENERGY\": {\"Power\": 45}}");
       page.locator(".topic-rows").getByText("SENSOR").click();
@@ -195,7 +195,7 @@ class HistoryPagesTest {
         Api api = Api.ready(relais);
         Visitor visitor = Visitor.of(relais).signedIn()) {
       Plant.recordDay(api);
-      Page page = visitor.turn("/history?measurement=plant&field=power&from=-1d").page();
+      Page page = visitor.switchTo("/history?measurement=plant&field=power&from=-1d").page();
       visitor.button("Add chart").click();
       assertThat(page.locator(".chart-key")).hasCount(6);
       assertThat(page.locator(".u-over")).hasCount(2);
@@ -230,10 +230,10 @@ class HistoryPagesTest {
       visitor.button("Delete").click();
       assertThat(curve.locator(".curve-none")).isVisible();
 
-      visitor.turn("/history?tab=latest&find=sevilla").button("Delete this series").click();
+      visitor.switchTo("/history?tab=latest&find=sevilla").button("Delete this series").click();
       visitor.button("Delete").click();
       assertThat(page.locator("main")).containsText("No series found");
-      visitor.turn("/history?tab=sql");
+      visitor.switchTo("/history?tab=sql");
       input(visitor, "Query").fill("SELECT DISTINCT site FROM plant ORDER BY site");
       visitor.button("Run").click();
       assertThat(page.locator("main td")).hasText(new String[] {"lyon", "nantes"});
@@ -242,7 +242,7 @@ class HistoryPagesTest {
               "/api/v1/rules/plant",
               Api.json("{'filter': 'plant/{site}/{machine}', 'retentionSeconds': 3600}"))
           .is(204);
-      visitor.turn("/rules/plant");
+      visitor.switchTo("/rules/plant");
       assertThat(page.locator("main")).containsText("The retention has become shorter");
       visitor.button("Delete now").click();
       visitor.button("Delete").click();
@@ -256,7 +256,7 @@ class HistoryPagesTest {
         Api api = Api.ready(relais);
         Visitor visitor = Visitor.of(relais).signedIn()) {
       Locator main = visitor.page().locator("main");
-      visitor.turn("/sinks").button("Add sink").click();
+      visitor.switchTo("/sinks").button("Add sink").click();
       input(visitor, "Name").fill("away");
       assertThat(visitor.button("Add")).isDisabled();
       input(visitor, "InfluxDB version").selectOption("1");
@@ -301,7 +301,7 @@ class HistoryPagesTest {
       visitor.button("Remove").click();
       assertThat(visitor.button("Test")).hasCount(0);
 
-      visitor.turn("/rules").button("Add rule").click();
+      visitor.switchTo("/rules").button("Add rule").click();
       api.put("/api/v1/rules/plant", Api.json("{'filter': 'plant/#'}")).is(204);
       input(visitor, "Name").fill("plant");
       input(visitor, "Topic filter").fill("fridge/{room}");
@@ -365,7 +365,7 @@ class HistoryPagesTest {
               "built in")
           .forEach(
               (path, text) -> {
-                visitor.turn(path);
+                visitor.switchTo(path);
                 assertThat(main).containsText(text);
                 assertThat(main.locator("button.button:not(:has-text('Grafana')), .payload"))
                     .hasCount(0);
@@ -395,7 +395,7 @@ class HistoryPagesTest {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Api api = Api.ready(relais);
         Visitor visitor = Visitor.of(relais).signedIn()) {
-      Page page = visitor.turn("/history").page();
+      Page page = visitor.switchTo("/history").page();
       page.getByText("Choose a topic").click();
       assertThat(page.locator("main")).containsText("Listening");
       publish(api, "meter", "{\"count\": \"0398\"}");

@@ -40,7 +40,7 @@ class HomeBoardTest {
   }
 
   @Test
-  void twenty_clicks_give_rooms_a_switch_all_history_and_an_alarm_that_comes_first()
+  void rooms_a_switch_history_and_a_prominent_alarm_are_set_up_in_twenty_clicks()
       throws IOException {
     MqttSocket gateway = Zigbee.start(relais);
     MqttSocket lamp =
@@ -90,12 +90,12 @@ class HomeBoardTest {
       assertThat(lamp.expectPublish().payload())
           .asString(UTF_8)
           .isEqualTo("{\"state\":\"ON\",\"brightness\":127}");
-      tilesMove(visitor);
-      troubleComesFirst(visitor, gateway);
+      checkTilesCanBeMoved(visitor);
+      checkProblemsAreShownFirst(visitor, gateway);
     }
   }
 
-  private static void tilesMove(Visitor visitor) {
+  private static void checkTilesCanBeMoved(Visitor visitor) {
     Page page = visitor.page();
     Locator hall = page.locator("section:has(> h2:text-is('Hall')) h3");
     Locator cellar = page.locator("section:has(> h2:text-is('Cellar')) h3");
@@ -111,19 +111,19 @@ class HomeBoardTest {
     save(visitor);
     assertThat(page.locator("li:has(h3:text-is('Freezer'))")).containsText("87 %");
 
-    visitor.turn("/devices").button("Names and rooms").click();
+    visitor.switchTo("/devices").button("Names and rooms").click();
     named(page, AriaRole.GROUP, "Front door").getByLabel("Name").fill("Gate");
     save(visitor);
-    visitor.turn("/boards/Home").button("Edit").click();
+    visitor.switchTo("/boards/Home").button("Edit").click();
     assertThat(cellar.first()).hasText("Gate");
   }
 
-  private void troubleComesFirst(Visitor visitor, MqttSocket gateway) throws IOException {
+  private void checkProblemsAreShownFirst(Visitor visitor, MqttSocket gateway) throws IOException {
     Page page = visitor.page();
     visitor.button("Create read-only link").click();
     assertThat(named(page, AriaRole.IMG, "QR code of the link")).isVisible();
     String link = page.locator(".command code").innerText();
-    visitor.turn("/alarms?tab=set").page().locator(".home-card").getByText("Edit").click();
+    visitor.switchTo("/alarms?tab=set").page().locator(".home-card").getByText("Edit").click();
     named(page, AriaRole.TEXTBOX, "Duration").fill("0s");
     save(visitor);
 
@@ -132,7 +132,7 @@ class HomeBoardTest {
 
     soon(() -> assertThat(api.get("/api/v1/boards/Home").body()).contains("Freezer too warm"));
     for (String path : List.of("/", "/devices/named/" + Zigbee.FREEZER, "/boards/Home")) {
-      Locator first = visitor.turn(path).page().locator(".home-card, .device-value").first();
+      Locator first = visitor.switchTo(path).page().locator(".home-card, .device-value").first();
       assertThat(first.and(page.locator(".is-alarm, .has-alarm"))).containsText("Freezer too warm");
       assertThat(EveryPageTest.violations(page)).isEmpty();
     }
@@ -146,7 +146,7 @@ class HomeBoardTest {
   }
 
   @Test
-  void a_renamed_device_is_found_and_stays_while_strangers_go() {
+  void a_renamed_device_is_searchable_and_stays_when_foreign_devices_are_ignored_or_removed() {
     MqttSocket radio = relais.clients().connected(MQTT_5);
     for (String name : List.of("HHCC-1", "HHCC-2", "Toyota-1", "Toyota-2", "Clock")) {
       radio.publishRetained(
@@ -155,14 +155,14 @@ class HomeBoardTest {
           1);
     }
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
-      Page page = visitor.turn("/devices").page();
+      Page page = visitor.switchTo("/devices").page();
       assertThat(page.locator(".home-device")).hasCount(5);
       visitor.button("Names and rooms").click();
       named(page, AriaRole.GROUP, "HHCC-1").getByLabel("Name").fill("<b>Basil");
       named(page, AriaRole.GROUP, "Clock").getByLabel("Hide").check();
       save(visitor);
 
-      Locator pattern = visitor.turn("/devices?tab=tidy").page().getByLabel("Pattern");
+      Locator pattern = visitor.switchTo("/devices?tab=tidy").page().getByLabel("Pattern");
       pattern.fill("hhcc*");
       visitor.button("Ignore").click();
       assertThat(visitor.button("Stop ignoring")).isVisible();
@@ -171,7 +171,7 @@ class HomeBoardTest {
       visitor.button("Remove").click();
 
       assertThat(page.getByText("Removed devices: 2")).isVisible();
-      assertThat(visitor.turn("/devices").page().locator(".home-device a"))
+      assertThat(visitor.switchTo("/devices").page().locator(".home-device a"))
           .hasText(new String[] {"<b>Basil"});
       page.keyboard().press("Control+k");
       visitor.dialog().locator("input").fill("basil");

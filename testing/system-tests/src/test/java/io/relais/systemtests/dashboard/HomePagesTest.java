@@ -70,7 +70,7 @@ class HomePagesTest {
               assertThat(services.messages).endsWith("ntfy Freezer too warm: -4 °C for 1 second"));
       Locator alarm =
           visitor
-              .turn("/")
+              .switchTo("/")
               .page()
               .locator(".home-health .home-line:has-text('Freezer too warm: -4 °C')");
       alarm.getByText("Acknowledge").click();
@@ -89,13 +89,13 @@ class HomePagesTest {
         Visitor tablet = phone().expecting(fault -> fault.contains("401"))) {
       Page page = visitor.page();
       for (String device : List.of("Front door", "Freezer")) {
-        visitor.turn("/devices").page().getByText(device).click();
+        visitor.switchTo("/devices").page().getByText(device).click();
         visitor.button("Add to board").first().click();
         input(page, "Show as").selectOption(device.equals("Freezer") ? "chart" : "value");
         visitor.button("Save").click();
         assertThat(visitor.dialog()).hasCount(0);
       }
-      visitor.turn("/boards/Home").button("Edit").click();
+      visitor.switchTo("/boards/Home").button("Edit").click();
       input(page, "Start page").click();
       visitor.button("Create read-only link").click();
       String link = page.locator(".command code").innerText();
@@ -153,7 +153,7 @@ class HomePagesTest {
     Instant stored =
         Instant.parse(api.get("/api/v1/retained").content().findValue("storedAt").asString());
     try (Visitor visitor = phone().signedIn()) {
-      Locator row = visitor.turn("/topics").page().locator(".topic-rows").getByText("probe");
+      Locator row = visitor.switchTo("/topics").page().locator(".topic-rows").getByText("probe");
       assertThat(row.boundingBox().y).isLessThan(400);
 
       row.click();
@@ -171,10 +171,10 @@ class HomePagesTest {
   }
 
   @Test
-  void the_focus_comes_back_and_a_client_of_two_dots_opens() {
+  void focus_is_restored_and_the_page_of_a_client_whose_id_is_two_dots_opens() {
     relais.clients().open(MQTT_5).connect("..");
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
-      Page page = visitor.turn("/clients").page();
+      Page page = visitor.switchTo("/clients").page();
       Locator link = page.locator("main td a").first();
       link.press("Control+k");
       visitor.dialog().locator("input").press("Escape");

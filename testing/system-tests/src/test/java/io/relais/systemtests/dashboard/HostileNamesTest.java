@@ -22,7 +22,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("browser")
 class HostileNamesTest {
   private static final String MARKUP = "<img src=x onerror=\"window.broken=1\"><b>bold</b>";
-  private static final String TURNED =
+  private static final String RIGHT_TO_LEFT =
       "\u202Ecod.exe \u05D0\u05D1\u05D2/\u0645\u0631\u062D\u0628\u0627";
   private static final String LONG = "long/" + "x".repeat(60_000);
 
@@ -31,26 +31,27 @@ class HostileNamesTest {
   private final Api api = Api.ready(relais);
 
   @Test
-  void markup_turned_and_endless_names_are_shown_as_text_and_break_no_page() {
+  void markup_right_to_left_and_very_long_names_are_shown_as_text_and_break_no_page() {
     api.put("/api/v1/rules/" + "x".repeat(60), Api.json("{'filter': '<b>bold/{site}'}")).is(204);
     api.put("/api/v1/rules/all", Api.json("{'filter': '#'}")).is(204);
     for (String name : List.of(MARKUP, "x".repeat(100))) {
       HistoryPagesTest.publish(
           api,
           name,
-          io.relais.api.Json.MAPPER.writeValueAsString(java.util.Map.of(name, MARKUP, TURNED, 2)));
+          io.relais.api.Json.MAPPER.writeValueAsString(
+              java.util.Map.of(name, MARKUP, RIGHT_TO_LEFT, 2)));
       HistoryPagesTest.publish(api, name, "{" + MARKUP);
     }
     HistoryPagesTest.awaitSeries(api, 2);
     List<String> ids = new ArrayList<>();
-    for (String name : List.of(MARKUP, TURNED, LONG)) {
+    for (String name : List.of(MARKUP, RIGHT_TO_LEFT, LONG)) {
       MqttSocket client = clients.open(ProtocolVersion.MQTT_5);
       client.connect(name, options -> options.sessionExpiry(600).username(name));
       client.subscribe(name, 1);
       ids.add(name);
     }
-    clients.connected(ProtocolVersion.MQTT_5).subscribe("$queue/" + MARKUP + TURNED, 1);
-    for (String name : List.of(MARKUP, TURNED, LONG)) {
+    clients.connected(ProtocolVersion.MQTT_5).subscribe("$queue/" + MARKUP + RIGHT_TO_LEFT, 1);
+    for (String name : List.of(MARKUP, RIGHT_TO_LEFT, LONG)) {
       api.post(
               "/api/v1/publish",
               io.relais.api.Json.MAPPER.writeValueAsString(
@@ -100,7 +101,7 @@ class HostileNamesTest {
       for (String path : pages) {
         for (int width : new int[] {1_440, 360}) {
           visitor.page().setViewportSize(width, 800);
-          visitor.turn(path);
+          visitor.switchTo(path);
           EveryPageTest.settle(visitor.page());
           Object wider =
               visitor.page().evaluate("document.documentElement.scrollWidth - innerWidth");
@@ -120,7 +121,7 @@ class HostileNamesTest {
       }
 
       assertThat(problems).isEmpty();
-      visitor.turn("/clients");
+      visitor.switchTo("/clients");
       EveryPageTest.settle(visitor.page());
       assertThat(visitor.page().locator("main table").innerText())
           .contains("<img src=x onerror=")

@@ -28,7 +28,7 @@ class JourneysTest {
   private final Api api = Api.ready(relais);
 
   @Test
-  void a_client_is_found_by_typing_and_cut_off() {
+  void a_client_is_found_through_the_search_and_disconnected() {
     MqttSocket rogue = clients.open(ProtocolVersion.MQTT_5);
     rogue.connect("pump-13");
     for (int i = 0; i < 3; i++) {
@@ -51,7 +51,7 @@ class JourneysTest {
 
       rogue.expectRefused(ReasonCode.ADMINISTRATIVE_ACTION);
       assertThat(visitor.dialog()).hasCount(0);
-      visitor.turn("/clients");
+      visitor.switchTo("/clients");
       Locator table = page.getByRole(AriaRole.TABLE);
       assertThat(table).containsText("boiler-2");
       assertThat(table.locator("tr:has-text('pump-13')"))
@@ -67,10 +67,10 @@ class JourneysTest {
   }
 
   @Test
-  void a_topic_is_followed_and_its_chart_moves() {
+  void the_chart_of_a_selected_topic_updates_live() {
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       Page page = visitor.page();
-      visitor.turn("/topics");
+      visitor.switchTo("/topics");
       assertThat(page.locator("main")).containsText("Listening");
       MqttSocket boiler = clients.connected(ProtocolVersion.MQTT_5);
 
@@ -97,10 +97,10 @@ class JourneysTest {
     panel.subscribe("plant/#", 1);
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       Page page = visitor.page();
-      visitor.turn("/explain?topic=plant%2Fboiler");
+      visitor.switchTo("/explain?topic=plant%2Fboiler");
       assertThat(page.locator("main")).containsText("The message would be delivered.");
 
-      visitor.turn("/authorization");
+      visitor.switchTo("/authorization");
       visitor.button("Add rule").click();
       visitor.dialog().getByLabel("Effect").selectOption("deny");
       visitor.dialog().getByLabel("Action").selectOption("all");
@@ -115,18 +115,18 @@ class JourneysTest {
       visitor.dialog().getByRole(AriaRole.BUTTON, named("Save rules")).click();
       assertThat(page.locator(".draft-bar")).hasCount(0);
       assertThat(visitor.dialog()).hasCount(0);
-      visitor.turn("/explain?topic=plant%2Fboiler");
+      visitor.switchTo("/explain?topic=plant%2Fboiler");
       assertThat(page.locator("main")).containsText("The message would be refused.");
       assertThat(page.locator("main")).containsText("rule 1 of 1 decides");
     }
   }
 
   @Test
-  void a_rule_about_connecting_names_client_ids_and_says_whom_it_would_disconnect() {
+  void a_connect_rule_takes_client_ids_and_shows_which_clients_it_would_disconnect() {
     clients.open(ProtocolVersion.MQTT_5).connect("panel-1");
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       Page page = visitor.page();
-      visitor.turn("/authorization");
+      visitor.switchTo("/authorization");
       visitor.button("Add rule").click();
       visitor.dialog().getByLabel("Action").selectOption("connect");
       assertThat(visitor.dialog().getByLabel("Topic filter")).hasCount(0);
@@ -140,12 +140,12 @@ class JourneysTest {
   }
 
   @Test
-  void what_is_recorded_stays_when_it_is_stopped_and_what_is_retained_goes_when_confirmed() {
+  void a_stopped_trace_is_kept_and_retained_messages_are_removed_after_confirmation() {
     MqttSocket boiler = clients.open(ProtocolVersion.MQTT_5);
     boiler.connect("boiler");
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       Page page = visitor.page();
-      visitor.turn("/traces?clientId=boiler");
+      visitor.switchTo("/traces?clientId=boiler");
       visitor.dialog().getByLabel("Name").fill("monday");
       visitor.dialog().locator("button[type=submit]").click();
       assertThat(visitor.dialog()).hasCount(0);
@@ -154,15 +154,15 @@ class JourneysTest {
       boiler.publishRetained("plant/2", "x", 1);
       boiler.publishRetained("office/1", "x", 1);
 
-      visitor.turn("/retained?filter=plant%2F%23");
+      visitor.switchTo("/retained?filter=plant%2F%23");
       visitor.button("Remove all…").click();
       assertThat(visitor.dialog()).containsText("2 retained messages that match plant/#");
       visitor.dialog().getByRole(AriaRole.BUTTON, named("Remove")).click();
 
       assertThat(page.locator("main")).containsText("No retained messages");
-      visitor.turn("/retained");
+      visitor.switchTo("/retained");
       assertThat(page.getByRole(AriaRole.TABLE)).containsText("office/1");
-      visitor.turn("/traces");
+      visitor.switchTo("/traces");
       visitor.button("Stop monday").click();
       assertThat(page.getByRole(AriaRole.TABLE)).containsText("stopped");
       page.locator("main table").getByText("monday", exact()).click();
@@ -176,7 +176,7 @@ class JourneysTest {
     other.subscribe("plant/#", 0);
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       Page page = visitor.page();
-      visitor.turn("/websocket");
+      visitor.switchTo("/websocket");
       visitor.button("Connect").click();
       assertThat(page.locator(".ws-title")).containsText("Connected");
 
@@ -194,8 +194,8 @@ class JourneysTest {
       org.assertj.core.api.Assertions.assertThat(
               page.locator(".ws-payload").first().boundingBox().width)
           .isGreaterThan(400);
-      visitor.turn("/");
-      visitor.turn("/websocket"); // visiting another page must not lose any state
+      visitor.switchTo("/");
+      visitor.switchTo("/websocket"); // visiting another page must not lose any state
       assertThat(page.locator(".ws-title")).containsText("Connected");
       assertThat(page.locator(".ws-topic").first()).containsText("plant/boiler");
     }

@@ -38,7 +38,7 @@ class NeighbourPagesTest {
   void bridges_sources_and_sinks_show_their_state_backlog_and_last_error() {
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       Locator main = visitor.page().locator("main");
-      visitor.turn("/bridges");
+      visitor.switchTo("/bridges");
       assertThat(main).containsText("No bridges yet");
 
       change("bridges.garage", "{'url': 'mqtt://127.0.0.1:1', 'topics': [{'filter': 'a'}]}");
@@ -51,14 +51,14 @@ class NeighbourPagesTest {
       change(
           "telemetry.sources.jobs",
           "{'type': 'redis', 'url': 'redis://127.0.0.1:2', 'stream': 's', 'to': 'b'}");
-      visitor.turn("/sources");
+      visitor.switchTo("/sources");
       assertThat(main).containsText("jobs Redis");
       assertThat(main).containsText("Connection refused");
 
       main.getByLabel("Type").selectOption("rabbitmq");
       assertThat(main).containsText("queue: commands");
 
-      visitor.turn("/sinks").button("Add sink").click();
+      visitor.switchTo("/sinks").button("Add sink").click();
       HistoryPagesTest.input(visitor, "Name").fill("routed");
       visitor.dialog().getByLabel("Type").selectOption("RabbitMQ");
       visitor.dialog().getByLabel("URL").fill("amqp://127.0.0.1:1");
@@ -86,7 +86,7 @@ class NeighbourPagesTest {
             + " 'headers': [{'name': 'X-Site', 'value': 'north'}]}");
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       Locator version = visitor.dialog().getByLabel("InfluxDB version");
-      visitor.turn("/sinks").button("Edit").click();
+      visitor.switchTo("/sinks").button("Edit").click();
       assertThat(version).hasValue("1");
       assertThat(visitor.dialog().getByLabel("Bucket")).hasCount(0);
       visitor.button("Save").click();
@@ -132,10 +132,10 @@ class NeighbourPagesTest {
   }
 
   @Test
-  void a_redis_sink_takes_a_maximum_length_and_a_mistake_names_its_key_once() {
+  void a_redis_sink_takes_a_maximum_length_and_an_error_names_its_setting_once() {
     try (Visitor visitor =
         Visitor.of(relais).expecting(fault -> fault.contains("400")).signedIn()) {
-      visitor.turn("/sinks").button("Add sink").click();
+      visitor.switchTo("/sinks").button("Add sink").click();
       HistoryPagesTest.input(visitor, "Name").fill("recent");
       visitor.dialog().getByLabel("Type").selectOption("Redis");
       visitor.dialog().getByLabel("URL").fill("127.0.0.1:1");
@@ -158,7 +158,7 @@ class NeighbourPagesTest {
   void one_of_two_queues_with_the_same_name_is_deleted_and_a_stream_shows_its_offsets() {
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       Locator main = visitor.page().locator("main");
-      visitor.turn("/queues");
+      visitor.switchTo("/queues");
       assertThat(main).containsText("No queues yet");
       assertThat(main).containsText("No streams yet");
       change("streams.plant", "{'filter': '#'}");
@@ -188,16 +188,16 @@ class NeighbourPagesTest {
   }
 
   @Test
-  void a_plugin_has_its_line_and_its_sink_has_a_form(@TempDir Path folder) throws IOException {
+  void a_plugin_is_listed_and_its_sink_has_a_form(@TempDir Path folder) throws IOException {
     try (var extended = EmbeddedRelais.start("plugins=" + PluginJar.odd("1.0"));
         Api _ = Api.ready(extended);
         Visitor visitor = Visitor.of(extended).signedIn()) {
       Locator main = visitor.page().locator("main");
-      visitor.turn("/plugins");
+      visitor.switchTo("/plugins");
       Locator cells = main.locator("td");
       assertThat(cells).containsText(new String[] {"odd", "Not configured", "1.0", "sink lines"});
 
-      visitor.turn("/sinks").button("Add sink").click();
+      visitor.switchTo("/sinks").button("Add sink").click();
       HistoryPagesTest.input(visitor, "Name").fill("notes");
       visitor.dialog().getByLabel("Type").selectOption("Lines in a file");
       assertThat(visitor.dialog()).containsText("Begins each line.");
@@ -205,7 +205,7 @@ class NeighbourPagesTest {
       visitor.button("Add").click();
 
       assertThat(main).containsText("notes lines");
-      visitor.turn("/plugins");
+      visitor.switchTo("/plugins");
       assertThat(cells).containsText(new String[] {"odd", "In use"});
     }
   }

@@ -37,9 +37,9 @@ class NodesPageTest {
       Locator content = visitor.signedIn().page().locator("#content");
       Locator rows = content.locator("tbody tr");
       assertThat(content).containsText("Nodes ready: 3 of 3");
-      visitor.turn("/clients");
+      visitor.switchTo("/clients");
       assertThat(content.locator("tr:has-text('boiler')")).containsText("n3");
-      visitor.turn("/nodes");
+      visitor.switchTo("/nodes");
       assertThat(rows).hasCount(3);
       assertThat(content.locator("tbody tr:has-text('leader')")).hasCount(1);
       assertThat(content).not().containsText("two-node cluster");
@@ -55,7 +55,7 @@ class NodesPageTest {
 
       cluster.node("n2").close();
       await().atMost(Duration.ofSeconds(60)).until(() -> api.get("/health/ready").status() == 503);
-      visitor.turn("/users");
+      visitor.switchTo("/users");
       assertThat(content).containsText("Node n1 has no quorum");
       assertThat(content).containsText("Start the nodes that are down (n2, n3)");
     }
@@ -64,14 +64,15 @@ class NodesPageTest {
   private static void assertFitsInEachLanguage(Visitor visitor) {
     visitor.page().setViewportSize(1_300, 900);
     for (String language : List.of("fr", "es", "en")) {
-      Locator parts = visitor.speak(language).page().locator("html, figure, .table-wrap, th");
+      Locator parts =
+          visitor.selectLanguage(language).page().locator("html, figure, .table-wrap, th");
       String tooWide = "all => all.filter(one => one.scrollWidth > one.clientWidth).length";
       assertThat(parts.evaluateAll(tooWide)).as(language).isEqualTo(0);
     }
   }
 
   private static void changeTheCluster(Visitor visitor, Api api) {
-    Locator content = visitor.turn("/nodes").page().locator("#content");
+    Locator content = visitor.switchTo("/nodes").page().locator("#content");
     Locator rows = content.locator("tbody tr");
     Locator second = content.locator("[role=group][aria-label=n2]");
     assertThat(content.getByText("heap in use")).hasCount(3);

@@ -30,7 +30,7 @@ class ReadingTest {
   void a_topic_is_found_by_its_value_and_leads_to_its_publisher() {
     MqttSocket sensor = clients.open(ProtocolVersion.MQTT_5);
     sensor.connect("esp-7");
-    try (Visitor visitor = Visitor.of(relais).signedIn().turn("/topics")) {
+    try (Visitor visitor = Visitor.of(relais).signedIn().switchTo("/topics")) {
       Page page = visitor.page();
       assertThat(page.locator("main")).containsText("Listening");
       sensor.publish("home/hall/door10/state", "open", 0);
@@ -88,10 +88,10 @@ class ReadingTest {
   }
 
   @Test
-  void the_audit_log_uses_words_and_a_cut_name_gets_a_tooltip() {
+  void the_audit_log_describes_actions_in_words_and_a_truncated_name_gets_a_tooltip() {
     String name = "a-client-with-a-name-that-is-much-too-long-for-its-column";
     api.post("/api/v1/bans", Api.json("{'kind': 'client', 'value': '" + name + "'}")).is(201);
-    try (Visitor visitor = Visitor.of(relais).signedIn().turn("/audit")) {
+    try (Visitor visitor = Visitor.of(relais).signedIn().switchTo("/audit")) {
       Locator cell = visitor.page().locator("td:has-text('" + name + "')");
 
       cell.hover();

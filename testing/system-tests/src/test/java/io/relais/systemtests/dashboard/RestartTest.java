@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RestartTest {
   /// Checks that the code of all pages has been loaded. The code of the last page, Settings, is
   /// fetched last.
-  private static final String ALL_CODE_IS_THERE =
+  private static final String ALL_CODE_IS_LOADED =
       "performance.getEntriesByType('resource').some(one => one.name.includes('/settings-'))";
 
   @TempDir private Path data;
@@ -28,10 +28,10 @@ class RestartTest {
   }
 
   @Test
-  void a_node_that_restarts_is_shown_as_away_and_comes_back_without_a_reload() {
+  void a_restarting_node_is_shown_as_unreachable_and_comes_back_without_a_reload() {
     EmbeddedRelais first = start(0);
     InetSocketAddress at = first.api();
-    try (Visitor visitor = Visitor.of(first).expecting(RestartTest::isOfTheRestart)) {
+    try (Visitor visitor = Visitor.of(first).expecting(RestartTest::isCausedByRestart)) {
       try (first;
           Api api = Api.ready(first)) {
         visitor.signedIn();
@@ -40,7 +40,7 @@ class RestartTest {
         visitor
             .page()
             .waitForCondition(
-                () -> Boolean.TRUE.equals(visitor.page().evaluate(ALL_CODE_IS_THERE)));
+                () -> Boolean.TRUE.equals(visitor.page().evaluate(ALL_CODE_IS_LOADED)));
         api.get("/api/v1/nodes").is(200);
       }
       assertThat(visitor.page().locator(".live")).containsText("Stale");
@@ -65,7 +65,7 @@ class RestartTest {
     }
   }
 
-  private static boolean isOfTheRestart(String fault) {
+  private static boolean isCausedByRestart(String fault) {
     return fault.contains("ERR_CONNECTION_REFUSED")
         || fault.contains("ERR_CONNECTION_RESET")
         || fault.contains("ERR_EMPTY_RESPONSE")

@@ -31,7 +31,7 @@ class SampleHomeTest {
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
       visitor.button("Start the sample home").click();
       soon(() -> assertThat(items("discovery/devices")).hasSize(8));
-      visitor.turn("/devices").button("Record all devices").click();
+      visitor.switchTo("/devices").button("Record all devices").click();
       assertThat(visitor.dialog().locator("textarea")).hasValue("sample/#");
       visitor.button("Save").click();
       soon(() -> assertThat(items("history/measurements")).hasSize(8));

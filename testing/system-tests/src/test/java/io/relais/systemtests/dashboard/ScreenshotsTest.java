@@ -59,7 +59,7 @@ class ScreenshotsTest {
   private final Api api = Api.ready(relais);
 
   @Test
-  void pages_can_be_taken_as_pictures() throws IOException {
+  void screenshots_of_the_pages_can_be_taken() throws IOException {
     Plant.recordDay(api);
     relais.closing(new Plant(relais.tcp()));
     Plant.settings()
@@ -94,7 +94,7 @@ class ScreenshotsTest {
       for (ColorScheme colours : List.of(ColorScheme.LIGHT, ColorScheme.DARK)) {
         for (String locale : List.of("en-GB", "fr-FR", "es-ES")) {
           for (int width : new int[] {1_440, 390}) {
-            every(locale, colours, width);
+            takeAllPages(locale, colours, width);
           }
         }
       }
@@ -107,7 +107,7 @@ class ScreenshotsTest {
   }
 
   private void createBoardOfSampleHome(Visitor visitor) {
-    visitor.turn("/devices").button("Start the sample home").click();
+    visitor.switchTo("/devices").button("Start the sample home").click();
     assertThat(visitor.page().locator(".home-device")).hasCount(8);
     visitor.button("Record all devices").click();
     assertThat(visitor.dialog().locator("textarea")).hasValue("sample/#");
@@ -118,7 +118,7 @@ class ScreenshotsTest {
     assertThat(visitor.page().locator("[data-tile]")).hasCount(8);
   }
 
-  private void every(String locale, ColorScheme colours, int width) {
+  private void takeAllPages(String locale, ColorScheme colours, int width) {
     try (Visitor visitor =
         Visitor.of(relais.api(), locale, colours, width, width < 500 ? 844 : 900).signedIn()) {
       for (String page : EveryPageTest.PAGES) {
@@ -138,7 +138,7 @@ class ScreenshotsTest {
   /// @param liveSeconds how long the page shows live values before the screenshot is taken; applies
   ///   only if the screenshots are kept
   private static void take(Visitor visitor, String path, int liveSeconds, Path to) {
-    visitor.turn(path);
+    visitor.switchTo(path);
     EveryPageTest.settle(visitor.page());
     assertThat(visitor.page().locator(".live .dot")).hasClass("dot dot-good");
     if (path.equals(SHOWN.get("learn"))) {

@@ -17,7 +17,7 @@ class SignInTest {
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start();
 
   @Test
-  void the_first_sign_in_leads_to_a_password_of_ones_own() {
+  void the_first_sign_in_requires_choosing_a_new_password() {
     try (Visitor visitor = Visitor.of(relais).expecting(fault -> fault.contains("status of 401"))) {
       visitor.go("/").signIn("admin", "public");
       assertThat(visitor.heading("Choose a password")).isVisible();
@@ -41,7 +41,7 @@ class SignInTest {
   }
 
   @Test
-  void a_password_that_the_node_refuses_is_said_at_its_field() {
+  void a_rejected_password_shows_an_error_at_its_field() {
     try (Visitor visitor = Visitor.of(relais).expecting(fault -> fault.contains("status of 400"))) {
       visitor.go("/").signIn("admin", "public");
       visitor.page().getByLabel("New password", exact()).fill("short");
@@ -56,7 +56,7 @@ class SignInTest {
   }
 
   @Test
-  void a_token_that_ends_leads_to_the_sign_in_and_back_to_the_same_place() {
+  void an_expired_session_leads_to_the_sign_in_and_back_to_the_same_page() {
     try (Api api = Api.ready(relais);
         Visitor visitor = Visitor.of(relais).expecting(fault -> fault.contains("status of 401"))) {
       visitor.signedIn().go("/clients?filter=boiler");
@@ -75,7 +75,7 @@ class SignInTest {
   }
 
   @Test
-  void who_signs_out_is_out_in_every_tab() {
+  void signing_out_applies_to_every_tab() {
     try (Api api = Api.ready(relais);
         Visitor visitor = Visitor.of(relais).expecting(fault -> fault.contains("status of 401"))) {
       visitor.signedIn();

@@ -92,7 +92,7 @@ class SingleSignOnTest {
   }
 
   @Test
-  void it_can_begin_at_another_address_of_the_dashboard() {
+  void sign_in_can_begin_at_another_address_of_the_dashboard() {
     try (Visitor visitor = atProvider("http://localhost:" + relais.api().getPort())) {
       logIn(visitor, "bob+admins");
 
@@ -101,7 +101,7 @@ class SingleSignOnTest {
   }
 
   @Test
-  void who_does_not_get_in_is_told_why() {
+  void a_failed_sign_in_shows_the_reason() {
     try (Visitor visitor = atProvider("/")) {
       var alert = visitor.page().getByRole(AriaRole.ALERT);
       visitor.page().getByText("[ Cancel ]").click();

@@ -61,7 +61,7 @@ class StaleDataTest {
   @Test
   void a_slow_response_is_awaited_and_the_old_value_is_marked_as_stale_meanwhile() {
     announceFreezer();
-    try (Visitor visitor = Visitor.of(relais).signedIn().turn(FREEZER)) {
+    try (Visitor visitor = Visitor.of(relais).signedIn().switchTo(FREEZER)) {
       Page page = visitor.page();
       assertThat(page.locator("main")).containsText("-17");
       List<Route> delayed = new ArrayList<>();
@@ -93,7 +93,7 @@ class StaleDataTest {
       Locator state = page.locator(".live");
       Predicate<String> pageRequests = StaleDataTest::isPageRequest;
       for (String path : POLLING_PAGES) {
-        visitor.turn(path);
+        visitor.switchTo(path);
         assertThat(page.locator("main h1")).isVisible();
         assertThat(page.locator("main .loading")).hasCount(0);
 

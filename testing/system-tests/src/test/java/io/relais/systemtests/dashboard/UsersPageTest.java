@@ -19,7 +19,7 @@ class UsersPageTest {
   private final Api api = Api.ready(relais);
 
   @Test
-  void it_says_how_long_a_fleet_with_slow_hashes_needs_to_return() {
+  void the_page_shows_how_long_a_fleet_with_slow_hashes_needs_to_reconnect() {
     String hash = Passwords.hash("a password");
     api.post(
             "/api/v1/users/import?format=mosquitto",
@@ -29,7 +29,7 @@ class UsersPageTest {
         .is(200);
 
     try (Visitor visitor = Visitor.of(relais).signedIn()) {
-      visitor.turn("/users");
+      visitor.switchTo("/users");
 
       assertThat(visitor.page().locator("main"))
           .containsText("to verify all passwords, because 600 users have a slow password hash");

@@ -84,7 +84,7 @@ final class Visitor implements AutoCloseable {
   }
 
   /// Switches to another page without reloading the dashboard, as the dashboard's own links do.
-  Visitor turn(String path) {
+  Visitor switchTo(String path) {
     page.evaluate(
         """
         async to => {
@@ -116,7 +116,7 @@ final class Visitor implements AutoCloseable {
   }
 
   /// Selects a language, such as `fr`, in the top bar.
-  Visitor speak(String language) {
+  Visitor selectLanguage(String language) {
     page.locator(".bar")
         .getByRole(
             AriaRole.BUTTON,

@@ -58,7 +58,7 @@ final class Book {
     return numbers;
   }
 
-  synchronized String told(String topic, int number) {
+  synchronized String describe(String topic, int number) {
     Topic found = of(topic);
     return topic
         + " #"

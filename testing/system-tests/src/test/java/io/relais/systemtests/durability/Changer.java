@@ -55,7 +55,7 @@ final class Changer {
     states[i] = State.UNKNOWN;
     int packetId = 2 + random.nextInt(1_000);
     Packet response =
-        session.ask(
+        session.request(
             on
                 ? new Packet.Subscribe(
                     packetId, Properties.NONE, List.of(MqttSocket.subscription("x/" + i, 1)))

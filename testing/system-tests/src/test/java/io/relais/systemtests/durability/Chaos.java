@@ -168,7 +168,7 @@ final class Chaos implements AutoCloseable {
     for (Consumer consumer : consumers) {
       switch (random.nextInt(3)) {
         case 0 -> consumer.leave();
-        case 1 -> consumer.lazy(random.nextInt(10));
+        case 1 -> consumer.withholdAcks(random.nextInt(10));
         default -> {}
       }
     }
@@ -192,7 +192,7 @@ final class Chaos implements AutoCloseable {
           () -> {
             Random threadRandom = new Random(seed - 2);
             for (int i = 0; i < 40 && crashed.getCount() > 0; i++) {
-              if (!leavers.come(to, threadRandom, witness)) {
+              if (!leavers.connectOne(to, threadRandom, witness)) {
                 return;
               }
               pause(threadRandom, 60);
@@ -312,13 +312,13 @@ final class Chaos implements AutoCloseable {
       history.violation("retained: cannot be read");
     }
     leavers.verify(to);
-    consumers.forEach(consumer -> consumer.lazy(0));
-    resumed("watcher", watcher.resume(to));
-    newcomers.forEach(newcomer -> resumed(newcomer.id(), newcomer.resume(to)));
-    consumers.forEach(consumer -> resumed(consumer.id(), consumer.resume(to)));
-    resumed("changer", changer.resume(to));
-    resumed("witness", witness.resume(to));
-    producers.forEach(producer -> resumed(producer.id(), producer.resume(to)));
+    consumers.forEach(consumer -> consumer.withholdAcks(0));
+    checkResumed("watcher", watcher.resume(to));
+    newcomers.forEach(newcomer -> checkResumed(newcomer.id(), newcomer.resume(to)));
+    consumers.forEach(consumer -> checkResumed(consumer.id(), consumer.resume(to)));
+    checkResumed("changer", changer.resume(to));
+    checkResumed("witness", witness.resume(to));
+    producers.forEach(producer -> checkResumed(producer.id(), producer.resume(to)));
     for (Producer producer : producers) {
       if (!producer.settle(timeout)) {
         history.violation(
@@ -329,9 +329,9 @@ final class Chaos implements AutoCloseable {
       retained.begin(producers.getFirst());
     }
     for (Consumer consumer : consumers) {
-      complete(consumer, until);
+      checkComplete(consumer, until);
     }
-    newcomers.forEach(newcomer -> complete(newcomer, until));
+    newcomers.forEach(newcomer -> checkComplete(newcomer, until));
     while (newcomers.size() > NEWCOMERS_MAX) {
       newcomers.removeFirst().leave();
     }
@@ -341,13 +341,13 @@ final class Chaos implements AutoCloseable {
     fates.check();
   }
 
-  private void resumed(String clientId, boolean connected) {
+  private void checkResumed(String clientId, boolean connected) {
     if (!connected) {
       history.violation(clientId + " cannot resume");
     }
   }
 
-  private void complete(Consumer consumer, long untilNanos) {
+  private void checkComplete(Consumer consumer, long untilNanos) {
     List<String> missing = consumer.missing(untilNanos);
     if (!missing.isEmpty()) {
       history.violation(

@@ -51,18 +51,18 @@ class ChaosTest {
     try (Chaos chaos = new Chaos(home, SEED, Chaos.TIMEOUT)) {
       System.out.println(List.of(crashes) + ", seed " + SEED);
       chaos.begin();
-      held(chaos);
+      assertNoViolations(chaos);
       for (int i = 0; i < rounds; i++) {
         chaos.round(crashes[i % crashes.length]);
         System.out.println(chaos);
-        held(chaos);
+        assertNoViolations(chaos);
       }
       chaos.end();
-      held(chaos);
+      assertNoViolations(chaos);
     }
   }
 
-  private static void held(Chaos chaos) {
+  private static void assertNoViolations(Chaos chaos) {
     if (!chaos.history().violations().isEmpty()) {
       Path file = chaos.history().write(Path.of("target", "chaos-" + SEED + ".txt"));
       assertThat(chaos.history().violations())
@@ -75,10 +75,10 @@ class ChaosTest {
 
   /// Proves that the tests above would detect data loss.
   @Test
-  void a_disk_that_only_says_that_it_synced_is_noticed() {
+  void data_loss_from_a_disk_that_ignores_fsync_is_detected() {
     try (Chaos chaos = new Chaos(home, SEED, Duration.ofSeconds(3))) {
       chaos.begin();
-      held(chaos);
+      assertNoViolations(chaos);
 
       // On a slow machine, a round writes so little that a power cut may keep all of it.
       for (int round = 0; round < 5 && chaos.history().violations().isEmpty(); round++) {

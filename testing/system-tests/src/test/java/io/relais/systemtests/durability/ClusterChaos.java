@@ -65,7 +65,7 @@ final class ClusterChaos implements AutoCloseable {
   private final List<Producer> producers = new ArrayList<>();
   private final List<Consumer> consumers = new ArrayList<>();
   private final ConcurrentSkipListSet<Integer> reachable = new ConcurrentSkipListSet<>();
-  private volatile boolean over;
+  private volatile boolean loadStopped;
   private int round;
 
   /// @param timeout how long to wait before a missing message counts as lost
@@ -110,7 +110,7 @@ final class ClusterChaos implements AutoCloseable {
   void round(Event event) {
     round++;
     history.begin("round " + round + ": " + event);
-    over = false;
+    loadStopped = false;
     long seed = random.nextLong();
     List<Integer> gone;
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -129,9 +129,9 @@ final class ClusterChaos implements AutoCloseable {
         threads.execute(() -> comeAndGo(new Random(seed - 2)));
       }
       try {
-        gone = strike(event);
+        gone = injectEvent(event);
       } finally {
-        over = true;
+        loadStopped = true;
         cutAll(); // wakes the threads that are waiting for an ack
       }
     }
@@ -153,7 +153,7 @@ final class ClusterChaos implements AutoCloseable {
   /// Triggers the event during the load.
   ///
   /// @return the nodes that are still down or cut off
-  private List<Integer> strike(Event event) {
+  private List<Integer> injectEvent(Event event) {
     pause(random, LOAD_MILLIS_MAX);
     List<Integer> gone = begin(event);
     pause(random, LOAD_MILLIS_MAX);
@@ -171,12 +171,12 @@ final class ClusterChaos implements AutoCloseable {
   /// Waits until all expected wills and delayed messages have arrived or are overdue.
   void end() {
     while (history.violations().isEmpty() && fates.check() > 0) {
-      if (!watcher.stands()) {
-        watcher.resume(any(random));
+      if (!watcher.isSubscribed()) {
+        watcher.resume(randomAddress(random));
       }
       pause(random, 50);
     }
-    leavers.verify(any(random));
+    leavers.verify(randomAddress(random));
   }
 
   // Events
@@ -228,7 +228,7 @@ final class ClusterChaos implements AutoCloseable {
     reachable.addAll(gone);
   }
 
-  private InetSocketAddress any(Random threadRandom) {
+  private InetSocketAddress randomAddress(Random threadRandom) {
     List<Integer> candidates = List.copyOf(reachable);
     return nodes.address(
         candidates.isEmpty() ? 0 : candidates.get(threadRandom.nextInt(candidates.size())));
@@ -244,7 +244,7 @@ final class ClusterChaos implements AutoCloseable {
 
   private void publish(Producer producer, Random threadRandom) {
     boolean retains = producer == producers.getFirst();
-    for (int i = 0; i < MESSAGES_MAX && !over; i++) {
+    for (int i = 0; i < MESSAGES_MAX && !loadStopped; i++) {
       int choice = threadRandom.nextInt(100);
       int sent;
       if (choice < 40) {
@@ -263,47 +263,47 @@ final class ClusterChaos implements AutoCloseable {
         pause(threadRandom, 8);
         continue;
       }
-      while (sent == 0 && !over && !producer.resume(any(threadRandom))) {
+      while (sent == 0 && !loadStopped && !producer.resume(randomAddress(threadRandom))) {
         pause(threadRandom, 50);
       }
     }
   }
 
   private void hop(Consumer consumer, Random threadRandom) {
-    while (!over) {
-      consumer.lazy(threadRandom.nextInt(3) == 0 ? threadRandom.nextInt(10) : 0);
+    while (!loadStopped) {
+      consumer.withholdAcks(threadRandom.nextInt(3) == 0 ? threadRandom.nextInt(10) : 0);
       switch (threadRandom.nextInt(4)) {
         case 0 -> consumer.leave();
         case 1 -> {
           consumer.abandon();
-          consumer.resume(any(threadRandom));
+          consumer.resume(randomAddress(threadRandom));
         }
-        default -> consumer.resume(any(threadRandom));
+        default -> consumer.resume(randomAddress(threadRandom));
       }
       pause(threadRandom, 150);
     }
   }
 
   private void change(Random threadRandom) {
-    while (!over) {
+    while (!loadStopped) {
       if (!changer.change(threadRandom)) {
-        changer.resume(any(threadRandom));
+        changer.resume(randomAddress(threadRandom));
       }
       pause(threadRandom, 20);
     }
   }
 
   private void comeAndGo(Random threadRandom) {
-    while (!over) {
-      InetSocketAddress to = any(threadRandom);
+    while (!loadStopped) {
+      InetSocketAddress to = randomAddress(threadRandom);
       // The witness uses the same node as the leavers, so that its acknowledged messages follow
       // their actions in the log.
       boolean connected = witness.resume(to);
       if (!connected) {
         pause(threadRandom, 50);
       }
-      while (connected && !over) {
-        connected = threadRandom.nextInt(5) > 0 && leavers.come(to, threadRandom, witness);
+      while (connected && !loadStopped) {
+        connected = threadRandom.nextInt(5) > 0 && leavers.connectOne(to, threadRandom, witness);
         pause(threadRandom, 60);
       }
     }
@@ -322,34 +322,38 @@ final class ClusterChaos implements AutoCloseable {
   private void verify() {
     long until = System.nanoTime() + timeout.toNanos();
     if (round > 0) {
-      achieve(
+      retryUntil(
           "the retained messages cannot be read",
           until,
-          () -> retained.verify(any(random), timeout.dividedBy(3)),
+          () -> retained.verify(randomAddress(random), timeout.dividedBy(3)),
           () -> {});
     }
-    leavers.verify(any(random));
+    leavers.verify(randomAddress(random));
     for (Consumer consumer : hopping()) {
-      consumer.lazy(0);
-      achieve(
+      consumer.withholdAcks(0);
+      retryUntil(
           consumer.id() + " cannot subscribe",
           until,
-          consumer::stands,
-          () -> consumer.resume(any(random)));
+          consumer::isSubscribed,
+          () -> consumer.resume(randomAddress(random)));
     }
-    achieve("watcher cannot subscribe", until, watcher::stands, () -> watcher.resume(any(random)));
+    retryUntil(
+        "watcher cannot subscribe",
+        until,
+        watcher::isSubscribed,
+        () -> watcher.resume(randomAddress(random)));
     for (Producer producer : Stream.concat(producers.stream(), Stream.of(witness)).toList()) {
-      achieve(
+      retryUntil(
           producer.id() + " has messages that are not acknowledged",
           until,
           () -> producer.settle(timeout),
-          () -> producer.resume(any(random)));
+          () -> producer.resume(randomAddress(random)));
     }
     if (round == 0) {
       retained.begin(producers.getFirst());
     }
     for (Consumer consumer : consumers) {
-      List<String> missing = complete(consumer, until);
+      List<String> missing = awaitMissing(consumer, until);
       if (!missing.isEmpty()) {
         history.violation(
             "%s: %d messages are missing: %s"
@@ -360,19 +364,19 @@ final class ClusterChaos implements AutoCloseable {
         consumer.forgive();
       }
     }
-    shared(until).forEach(wrong -> history.violation("the shared group: " + wrong));
+    sharedGroupViolations(until).forEach(wrong -> history.violation("the shared group: " + wrong));
     sharing.forgive();
-    achieve(
+    retryUntil(
         "the probe of the changer does not come",
         until,
         changer::probe,
-        () -> changer.resume(any(random)));
+        () -> changer.resume(randomAddress(random)));
     fates.check();
   }
 
   /// Checks `condition` until it is true, and runs `reconnect` between attempts. Records `failure`
   /// as a violation if the deadline passes.
-  private void achieve(
+  private void retryUntil(
       String failure, long untilNanos, BooleanSupplier condition, Runnable reconnect) {
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > untilNanos) {
@@ -384,27 +388,27 @@ final class ClusterChaos implements AutoCloseable {
     }
   }
 
-  private List<String> complete(Consumer consumer, long untilNanos) {
+  private List<String> awaitMissing(Consumer consumer, long untilNanos) {
     while (true) {
       List<String> missing = consumer.missing(untilNanos);
       if (missing.isEmpty() || System.nanoTime() > untilNanos) {
         return missing;
       }
       pause(random, 20);
-      consumer.resume(any(random));
+      consumer.resume(randomAddress(random));
     }
   }
 
-  private List<String> shared(long untilNanos) {
+  private List<String> sharedGroupViolations(long untilNanos) {
     while (true) {
-      List<String> wrong = sharing.wrong(untilNanos);
+      List<String> wrong = sharing.awaitViolations(untilNanos);
       if (wrong.isEmpty() || System.nanoTime() > untilNanos) {
         return wrong;
       }
       pause(random, 20);
       sharing.members().stream()
-          .filter(member -> !member.stands())
-          .forEach(member -> member.resume(any(random)));
+          .filter(member -> !member.isSubscribed())
+          .forEach(member -> member.resume(randomAddress(random)));
     }
   }
 
@@ -416,7 +420,7 @@ final class ClusterChaos implements AutoCloseable {
 
   @Override
   public void close() {
-    over = true;
+    loadStopped = true;
     cutAll();
     nodes.close();
   }

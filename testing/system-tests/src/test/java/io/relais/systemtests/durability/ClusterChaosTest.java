@@ -74,20 +74,20 @@ class ClusterChaosTest {
       try (ClusterChaos chaos = new ClusterChaos(nodes, seed, timeout)) {
         System.out.println(events + ", seed " + seed);
         chaos.begin();
-        held(chaos, nodes, seed);
+        assertNoViolations(chaos, nodes, seed);
         for (int i = 0; i < ROUNDS_MAX && left > 0 && System.nanoTime() < endNanos; i++, left--) {
           Event event = events.get(i % events.size());
           chaos.round(event);
           System.out.println(chaos + ", " + event);
-          held(chaos, nodes, seed);
+          assertNoViolations(chaos, nodes, seed);
         }
         chaos.end();
-        held(chaos, nodes, seed);
+        assertNoViolations(chaos, nodes, seed);
       }
     }
   }
 
-  private static void held(ClusterChaos chaos, Nodes nodes, long seed) {
+  private static void assertNoViolations(ClusterChaos chaos, Nodes nodes, long seed) {
     if (!chaos.history().violations().isEmpty()) {
       Path file = chaos.history().write(Path.of("target", "cluster-chaos-" + seed + ".txt"));
       assertThat(chaos.history().violations())

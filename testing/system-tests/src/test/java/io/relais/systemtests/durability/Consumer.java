@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// restarts, including its QoS 2 state, and checks the messages against the [Book].
 ///
 /// Owner: guarded by `this`; used by the endpoint's reader thread and the test's threads. Limits:
-/// withholds at most as many acks as were set with [#lazy].
+/// withholds at most as many acks as were set with [#withholdAcks].
 final class Consumer {
   /// The prefix of topics whose messages are numbered and must arrive in order.
   static final String ORDERED = "c/";
@@ -41,7 +41,7 @@ final class Consumer {
 
   /// How often each message outside the ordered topics arrived, keyed by its topic and the first
   /// two words of its payload.
-  private final Map<String, Integer> others = new HashMap<>();
+  private final Map<String, Integer> unorderedCounts = new HashMap<>();
 
   private final Map<String, Long> firstNanos = new HashMap<>();
 
@@ -54,7 +54,7 @@ final class Consumer {
   private int connections;
   private boolean known;
   private boolean subscribed;
-  private int lazyUpTo;
+  private int maxWithheldAcks;
 
   Consumer(String id, ProtocolVersion version, List<String> filters, Book book, History history) {
     this.id = id;
@@ -96,7 +96,7 @@ final class Consumer {
       }
     }
     Packet response =
-        fresh.ask(
+        fresh.request(
             new Packet.Subscribe(
                 1,
                 Properties.NONE,
@@ -152,14 +152,14 @@ final class Consumer {
   }
 
   /// Whether the consumer is connected and subscribed.
-  synchronized boolean stands() {
+  synchronized boolean isSubscribed() {
     return subscribed && endpoint != null && endpoint.isOpen();
   }
 
   /// Withholds up to `upTo` acks from now on. A value of 0 sends all withheld acks and stops
   /// withholding.
-  synchronized void lazy(int upTo) {
-    lazyUpTo = upTo;
+  synchronized void withholdAcks(int upTo) {
+    maxWithheldAcks = upTo;
     if (upTo == 0) {
       flush();
     }
@@ -185,7 +185,7 @@ final class Consumer {
       case Packet.Publish message -> onMessage(message);
       case Packet.Pubrel(int packetId, ReasonCode _, Properties _) -> {
         open.remove(packetId);
-        answer(new Packet.Pubcomp(packetId, ReasonCode.SUCCESS, Properties.NONE));
+        acknowledge(new Packet.Pubcomp(packetId, ReasonCode.SUCCESS, Properties.NONE));
       }
       case Packet.Disconnect _ -> history.failure(id + ": the broker ends it with " + packet);
       default -> history.violation(id + ": unexpected " + packet);
@@ -204,19 +204,19 @@ final class Consumer {
             "%s: packet id %d stood for [%s], which was not released, and now for [%s]"
                 .formatted(id, message.packetId(), before, key));
       }
-      answer(new Packet.Pubrec(message.packetId(), ReasonCode.SUCCESS, Properties.NONE));
+      acknowledge(new Packet.Pubrec(message.packetId(), ReasonCode.SUCCESS, Properties.NONE));
     } else {
       arrived(message);
       if (message.qos() == 1) {
-        answer(new Packet.Puback(message.packetId(), ReasonCode.SUCCESS, Properties.NONE));
+        acknowledge(new Packet.Puback(message.packetId(), ReasonCode.SUCCESS, Properties.NONE));
       }
     }
     notifyAll();
   }
 
-  private void answer(Packet ack) {
+  private void acknowledge(Packet ack) {
     unsent.add(ack);
-    if (unsent.size() > lazyUpTo) {
+    if (unsent.size() > maxWithheldAcks) {
       flush();
     }
   }
@@ -225,7 +225,7 @@ final class Consumer {
     String topic = message.topic();
     if (!topic.startsWith(ORDERED)) {
       String key = topic + " " + Book.head(message.payload());
-      others.merge(key, 1, Integer::sum);
+      unorderedCounts.merge(key, 1, Integer::sum);
       firstNanos.putIfAbsent(key, System.nanoTime());
       return;
     }
@@ -250,12 +250,12 @@ final class Consumer {
       if (subscribed && number > received.from && number < numbers.length() - 1) {
         history.violation(
             "%s: %s came first after #%d"
-                .formatted(id, book.told(topic, number), numbers.length() - 1));
+                .formatted(id, book.describe(topic, number), numbers.length() - 1));
       }
       numbers.set(number);
     } else if (message.qos() == 2) {
       history.violation(
-          "%s: %s came a second time, at QoS 2".formatted(id, book.told(topic, number)));
+          "%s: %s came a second time, at QoS 2".formatted(id, book.describe(topic, number)));
     }
   }
 
@@ -276,7 +276,7 @@ final class Consumer {
                   for (int number = received.numbers.nextClearBit(received.from + 1);
                       number <= sent;
                       number = received.numbers.nextClearBit(number + 1)) {
-                    missing.add(book.told(topic, number));
+                    missing.add(book.describe(topic, number));
                   }
                 }
               });
@@ -309,7 +309,7 @@ final class Consumer {
   ///
   /// @param key the message's topic and the first two words of its payload
   synchronized int count(String key) {
-    return others.getOrDefault(key, 0);
+    return unorderedCounts.getOrDefault(key, 0);
   }
 
   synchronized @Nullable Long firstNanos(String key) {
@@ -336,11 +336,11 @@ final class Consumer {
 
   /// Sends a request on the current connection and waits for the response. Only one thread may do
   /// this at a time.
-  @Nullable Packet ask(Packet packet) {
+  @Nullable Packet request(Packet packet) {
     Endpoint now;
     synchronized (this) {
       now = endpoint;
     }
-    return now == null ? null : now.ask(packet);
+    return now == null ? null : now.request(packet);
   }
 }

@@ -70,7 +70,8 @@ class DiskFaultsTest {
 
   @ParameterizedTest
   @CsvSource({"sync,EIO", "write,EIO", "write,EROFS", "write,ENOSPC"})
-  void a_disk_that_fails_ends_the_process_and_every_ack_was_true(String call, Fault fault) {
+  void a_disk_failure_stops_the_process_and_no_acknowledged_message_is_lost(
+      String call, Fault fault) {
     assertThat(keeper.resume(broker.tcp())).isTrue();
     keeper.leave();
     assertThat(producer.resume(broker.tcp())).isTrue();
@@ -129,7 +130,7 @@ class DiskFaultsTest {
   }
 
   @Test
-  void a_slow_disk_holds_acks_back_and_nothing_else() {
+  void a_slow_disk_delays_only_acks() {
     try (MqttSocket publisher = new MqttSocket("P", broker.link(), MQTT_5);
         MqttSocket quick = new MqttSocket("Q", broker.link(), MQTT_5);
         MqttSocket listener = new MqttSocket("L", broker.link(), MQTT_5)) {

@@ -28,7 +28,7 @@ final class EmbeddedNodes implements Nodes {
   private final MemoryLog log;
   private final MemoryBus bus = new MemoryBus(Set.of(name(0), name(1), name(2)));
   private final AtomicReferenceArray<EmbeddedRelais> nodes = new AtomicReferenceArray<>(COUNT);
-  private final ExecutorService undertaker = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService closer = Executors.newVirtualThreadPerTaskExecutor();
 
   EmbeddedNodes(long seed) {
     log = new MemoryLog(seed);
@@ -53,7 +53,7 @@ final class EmbeddedNodes implements Nodes {
   public void kill(int node) {
     log.kill(name(node));
     bus.kill(name(node));
-    undertaker.execute(nodes.get(node)::close);
+    closer.execute(nodes.get(node)::close);
   }
 
   @Override
@@ -151,6 +151,6 @@ final class EmbeddedNodes implements Nodes {
     for (int i = 0; i < COUNT; i++) {
       nodes.get(i).close();
     }
-    undertaker.close();
+    closer.close();
   }
 }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: any thread may send; a virtual thread reads and calls the handler. Limits: waits up to
 /// one minute for a response, because the machine may be busy.
 public final class Endpoint {
-  private static final long ANSWER_SECONDS = 60;
+  private static final long RESPONSE_SECONDS = 60;
 
   /// A sentinel packet that signals the end of the connection.
   private static final Packet END = new Packet.Disconnect(ReasonCode.SUCCESS, Properties.NONE);
@@ -37,7 +37,7 @@ public final class Endpoint {
   private final ProtocolVersion version;
   private final @Nullable Link link;
   private final Consumer<Packet> handler;
-  private final BlockingQueue<Packet> answers = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Packet> responses = new LinkedBlockingQueue<>();
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile boolean open;
   private volatile long endedNanos = System.nanoTime();
@@ -78,7 +78,7 @@ public final class Endpoint {
         history.note(name + "< " + PacketText.of(packet, version));
         switch (packet) {
           case Packet.Connack _, Packet.Suback _, Packet.Unsuback _, Packet.Pingresp _ ->
-              answers.add(packet);
+              responses.add(packet);
           default -> handler.accept(packet);
         }
       }
@@ -93,7 +93,7 @@ public final class Endpoint {
         open = false;
         endedNanos = System.nanoTime();
       }
-      answers.add(END);
+      responses.add(END);
       // Wake the threads that are waiting for acks.
       handler.accept(END);
       ended.countDown();
@@ -110,7 +110,7 @@ public final class Endpoint {
   /// connection.
   public void awaitEnd() {
     try {
-      if (link != null && !ended.await(ANSWER_SECONDS, TimeUnit.SECONDS)) {
+      if (link != null && !ended.await(RESPONSE_SECONDS, TimeUnit.SECONDS)) {
         history.violation(name + ": the connection did not end");
         cut();
       }
@@ -145,21 +145,21 @@ public final class Endpoint {
   /// Sends a request and waits for the response.
   ///
   /// @return the response, or null if the connection ended first
-  public @Nullable Packet ask(Packet packet) {
+  public @Nullable Packet request(Packet packet) {
     if (!send(packet)) {
       return null;
     }
     try {
-      Packet response = answers.poll(ANSWER_SECONDS, TimeUnit.SECONDS);
+      Packet response = responses.poll(RESPONSE_SECONDS, TimeUnit.SECONDS);
       if (response == null) {
         history.failure(
             "%s: no answer to %s within %d s"
-                .formatted(name, PacketText.of(packet, version), ANSWER_SECONDS));
+                .formatted(name, PacketText.of(packet, version), RESPONSE_SECONDS));
         cut();
         return null;
       }
       if (response == END) {
-        answers.add(END);
+        responses.add(END);
         return null;
       }
       return response;
@@ -171,7 +171,7 @@ public final class Endpoint {
 
   /// @return the CONNACK, or null if the connection ended before it was accepted
   public Packet.@Nullable Connack connect(Connecting options) {
-    Packet response = ask(options.packet());
+    Packet response = request(options.packet());
     if (response instanceof Packet.Connack connack) {
       if (connack.reason() == ReasonCode.SUCCESS) {
         return connack;
@@ -197,12 +197,12 @@ public final class Endpoint {
     send(new Packet.Disconnect(ReasonCode.SUCCESS, Properties.NONE));
     try {
       for (int i = 0; i < 16; i++) {
-        Packet response = answers.poll(ANSWER_SECONDS, TimeUnit.SECONDS);
+        Packet response = responses.poll(RESPONSE_SECONDS, TimeUnit.SECONDS);
         if (response == null) {
           break;
         }
         if (response == END) {
-          answers.add(END);
+          responses.add(END);
           close();
           return true;
         }

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("faults")
 class ExternalLogChaosTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
-  private static final Event[] FAULTS_OF_NODES = {
+  private static final Event[] NODE_FAULTS = {
     Event.KILL_LEADER, Event.CUT_POWER_OF_ALL, Event.GIVE_UP, Event.KILL_TWO, Event.CUT_OFF
   };
 
@@ -197,7 +197,7 @@ class ExternalLogChaosTest {
         },
         TIMEOUT,
         events,
-        List.of(FAULTS_OF_NODES));
+        List.of(NODE_FAULTS));
   }
 
   private static void restart(RealServer server) {

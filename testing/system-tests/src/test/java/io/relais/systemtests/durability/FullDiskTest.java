@@ -82,7 +82,7 @@ class FullDiskTest {
   }
 
   @Test
-  void a_full_disk_refuses_what_is_new_and_recovers_without_a_restart() {
+  void a_full_disk_refuses_new_messages_and_recovers_without_a_restart() {
     try (MqttSocket keeper = new MqttSocket("K", broker.link(), MQTT_5)) {
       keeper.connect("keeper", Connecting::persistent);
       keeper.subscribe("full/#", 2);

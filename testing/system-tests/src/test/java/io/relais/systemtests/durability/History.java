@@ -22,7 +22,7 @@ public final class History {
   private final long start = System.nanoTime();
   private final Deque<String> lines = new ArrayDeque<>();
   private final List<String> violations = new ArrayList<>();
-  private final boolean turnsAway;
+  private final boolean mayDisconnect;
 
   public History() {
     this(false);
@@ -31,7 +31,7 @@ public final class History {
   /// @param mayDisconnect whether the server is allowed to close any connection, as a cluster is
   ///   when its nodes die
   History(boolean mayDisconnect) {
-    this.turnsAway = mayDisconnect;
+    this.mayDisconnect = mayDisconnect;
   }
 
   public synchronized void note(String line) {
@@ -54,7 +54,7 @@ public final class History {
   /// Records that the server rejected a client or did not respond. This is a violation unless the
   /// server is allowed to close connections.
   public synchronized void failure(String description) {
-    if (turnsAway) {
+    if (mayDisconnect) {
       note(description);
     } else {
       violation(description);

@@ -74,7 +74,7 @@ final class Leavers {
   /// @param acknowledged a producer that publishes a message to the watcher's session and waits for
   ///   the ack, which proves that earlier events are in the log
   /// @return false if the new connection ended before CONNACK
-  boolean come(InetSocketAddress to, Random random, Producer acknowledged) {
+  boolean connectOne(InetSocketAddress to, Random random, Producer acknowledged) {
     Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
     int delay =
         switch (kind) {

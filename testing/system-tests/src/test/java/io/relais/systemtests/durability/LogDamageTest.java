@@ -81,7 +81,7 @@ class LogDamageTest {
   }
 
   @Test
-  void a_log_that_is_cut_off_gives_all_that_was_acknowledged_before_the_cut() throws IOException {
+  void a_truncated_log_recovers_everything_acknowledged_before_the_cut() throws IOException {
     Path log = fill(100);
     long seed = Long.getLong("relais.seed", 1);
     Random random = new Random(seed);
@@ -113,7 +113,7 @@ class LogDamageTest {
   /// Disks write pages in any order. If the sync of a write never completed, later pages of the
   /// write may be present without the first page.
   @Test
-  void a_page_that_is_missing_in_the_last_write_is_an_end_like_any_other() throws IOException {
+  void a_missing_page_in_the_last_write_is_treated_as_the_end_of_the_log() throws IOException {
     Path log = fill(200_000);
     Path copy = copy();
     long before = lengths.get(MESSAGES - 2);
@@ -128,7 +128,7 @@ class LogDamageTest {
   }
 
   @Test
-  void a_changed_byte_before_the_end_is_refused_with_its_place() throws IOException {
+  void a_changed_byte_before_the_end_fails_startup_and_its_offset_is_reported() throws IOException {
     Path log = fill(100);
     Path copy = copy();
     Path changed = copy.resolve(data().relativize(log));

@@ -141,7 +141,7 @@ final class Producer {
 
   synchronized String inFlight() {
     return inFlight.messages().stream()
-        .map(message -> book.told(message.topic, message.number))
+        .map(message -> book.describe(message.topic, message.number))
         .collect(Collectors.joining(", "));
   }
 

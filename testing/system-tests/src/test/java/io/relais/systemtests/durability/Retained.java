@@ -76,8 +76,8 @@ final class Retained {
     try {
       complete =
           reader.connect(new Connecting(ProtocolVersion.MQTT_5, "reader")) != null
-              && reader.ask(subscribe(1, "r/#")) != null
-              && reader.ask(subscribe(2, FENCE)) != null
+              && reader.request(subscribe(1, "r/#")) != null
+              && reader.request(subscribe(2, FENCE)) != null
               && fence.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -43,7 +43,7 @@ final class Sharing {
   /// Waits until all messages have arrived, a member disconnects, or the deadline passes.
   ///
   /// @return the violations found at that point
-  List<String> wrong(long untilNanos) {
+  List<String> awaitViolations(long untilNanos) {
     while (true) {
       List<String> violations = new ArrayList<>();
       boolean isMissing = false;
@@ -54,14 +54,14 @@ final class Sharing {
             int count = count(topic, i);
             if (count == 0) {
               isMissing = true;
-              violations.add(book.told(topic, i) + " came to no member");
+              violations.add(book.describe(topic, i) + " came to no member");
             } else if (count > 1 && topic.endsWith("q2")) {
-              violations.add(book.told(topic, i) + " came " + count + " times");
+              violations.add(book.describe(topic, i) + " came " + count + " times");
             }
           }
         }
       }
-      boolean allSubscribed = members.stream().allMatch(Consumer::stands);
+      boolean allSubscribed = members.stream().allMatch(Consumer::isSubscribed);
       if (!isMissing || !allSubscribed || System.nanoTime() > untilNanos) {
         return violations;
       }

@@ -47,11 +47,11 @@ class SmallDiskTest {
   }
 
   @Test
-  void the_reserve_and_the_alarm_fit_the_volume() {
+  void the_disk_reserve_and_the_alarm_threshold_scale_with_the_volume_size() {
     try (var relais = EmbeddedRelais.start(withFree(400));
         Api api = Api.ready(relais)) {
       assertThat(relais.administration().store().isDiskFull()).isFalse();
-      assertThat(api.whole("/api/v1/configuration").body())
+      assertThat(api.getFromAllNodes("/api/v1/configuration").body())
           .contains(Api.json("'key':'alarms.disk-free-bytes','value':'256MiB'"));
     }
   }
@@ -70,7 +70,7 @@ class SmallDiskTest {
   }
 
   @Test
-  void a_node_without_space_says_so() {
+  void a_node_without_enough_disk_space_exits_with_a_clear_message() {
     try (var relais = RelaisProcess.launch(Map.of(), withFree(3))) {
       relais.process().awaitEnd(Duration.ofSeconds(20));
       assertThat(relais.output())

@@ -66,7 +66,7 @@ class DeviceLifecycleTest {
   }
 
   @Test
-  void the_alarms_of_a_removed_device_end_for_good_and_the_rest_goes_on_request(
+  void removing_a_device_ends_its_alarms_permanently_and_deletes_tiles_and_rules_on_request(
       @TempDir Path data) {
     restart("store=disk", "data=" + data);
     MqttSocket gateway = announce("freezer", "oven");

@@ -66,8 +66,8 @@ class DiscoveryTest {
   }
 
   @Test
-  void zigbee_devices_have_names_and_after_a_restart_one_sees_who_has_not_come_back(
-      @TempDir Path data) throws IOException {
+  void zigbee_devices_have_names_and_those_silent_since_a_restart_are_marked(@TempDir Path data)
+      throws IOException {
     restart("store=disk", "data=" + data);
     Zigbee.start(relais)
         .publishRetained("zigbee2mqtt/Hall lamp/availability", json("{'state': 'offline'}"), 1);
@@ -101,7 +101,7 @@ class DiscoveryTest {
   }
 
   @Test
-  void all_conventions_are_read_and_one_call_keeps_a_history() {
+  void all_discovery_conventions_are_read_and_one_request_starts_recording_history() {
     retain(
             """
         homeassistant/device/garage/config {"~": "g", "dev": {"ids": "g", "name": "Garage"}, "avty_t": "~/lwt", "cmps": {"a": {"p": "sensor", "name": "Tank", "stat_t": "~/a/state", "unit_of_meas": "m", "val_tpl": "{{ (value_json['mm'][0] | float(0)) / 1000 }}"}, "b": {"p": "binary_sensor", "dev_cla": "door", "stat_t": "~/b/state", "pl_on": "up", "pl_off": "down"}, "gone": {"p": "sensor"}}}
@@ -191,7 +191,7 @@ class DiscoveryTest {
   }
 
   @Test
-  void recording_all_goes_on_beyond_the_first_50_devices() {
+  void recording_all_devices_continues_beyond_the_first_50() {
     retain(
         IntStream.range(0, 51)
             .mapToObj(
@@ -205,7 +205,7 @@ class DiscoveryTest {
   }
 
   @Test
-  void too_many_devices_are_left_out_and_that_is_said() {
+  void devices_beyond_the_limit_are_omitted_and_this_is_reported() {
     retain(
         IntStream.range(0, 5_001)
             .mapToObj(i -> "homie/d" + i + "/$homie 4.0\n")
@@ -240,7 +240,7 @@ class DiscoveryTest {
   }
 
   @Test
-  void a_state_topic_can_have_wildcards_and_equal_names_are_told_apart() {
+  void a_state_topic_can_have_wildcards_and_duplicate_names_are_disambiguated() {
     retain(
         """
         homeassistant/device/b/config {"dev": {"ids": "b", "name": "Probe"}, "stat_t": "+/ble/b", "cmps": {"a": {"p": "sensor", "dev_cla": "power", "val_tpl": "{{value_json.power_a}}"}, "b": {"p": "sensor", "dev_cla": "power", "val_tpl": "{{value_json.power_b}}"}, "c": {"p": "sensor", "stat_t": "#"}}}

@@ -71,7 +71,7 @@ class JinjaTest {
       """;
 
   @Test
-  void written_and_random_templates_give_what_jinja2_gives(@TempDir Path folder) throws Exception {
+  void predefined_and_random_templates_render_as_in_jinja2(@TempDir Path folder) throws Exception {
     Path written =
         Path.of(
             System.getProperty(
@@ -113,7 +113,7 @@ class JinjaTest {
     String[] parts = line.split(" => ", 3);
     try {
       return TemplateInput.of(parts[1].getBytes(UTF_8), NOW_MILLIS)
-          .renderAll(new Template(parts[0]));
+          .renderStrictly(new Template(parts[0]));
     } catch (TemplateException | Unreadable _) {
       return "!";
     }

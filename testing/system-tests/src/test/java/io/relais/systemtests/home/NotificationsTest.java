@@ -71,7 +71,7 @@ class NotificationsTest {
         .until(() -> api.get("/api/v1/alarms").content().findParent("watch"), Objects::nonNull);
   }
 
-  private void hasTold(String... messages) {
+  private void awaitNotifications(String... messages) {
     soon(() -> assertThat(services.messages).containsExactly(messages));
   }
 
@@ -86,7 +86,7 @@ class NotificationsTest {
       slack    | 'url': 'WEB/services/TOKEN'                                                    | no_service   | &lt;b&gt;
       email    | 'url': 'MAIL', 'to': 'ann@example.com', 'username': 'ann', 'secret': 'TOKEN'   | 535          | <b>
       """)
-  void a_service_says_why_it_refuses_and_gets_the_sentence_as_text(
+  void a_refusal_by_a_service_is_explained_and_notifications_arrive_as_plain_text(
       String type, String keys, String refusal, String room) {
     String channel =
         "{'type': '"
@@ -106,13 +106,13 @@ class NotificationsTest {
 
     publish("freezer/<b>", -4);
 
-    hasTold(type + " Freezer too warm (" + room + "): -4 °C for 1 second");
+    awaitNotifications(type + " Freezer too warm (" + room + "): -4 °C for 1 second");
     assertThat(listed + api.get("/api/v1/audit").is(200).body()).doesNotContain("right-token");
     api.delete("/api/v1/channels/phone").is(409);
   }
 
   @Test
-  void a_refused_address_is_named_and_keeps_the_mail_from_nobody_else() {
+  void a_refused_address_is_reported_and_the_other_recipients_still_get_the_mail() {
     String channel =
         "{'type': 'email', 'url': '"
             + services.mailUrl()
@@ -137,7 +137,7 @@ class NotificationsTest {
   }
 
   @Test
-  void a_topic_gets_the_alarms_about_relais_too() {
+  void an_mqtt_channel_can_also_receive_system_alarms() {
     MqttSocket reader =
         relais.clients().connected(MQTT_5).timeout(ProcessCluster.TIMEOUT).subscribe("alarms", 1);
     watch("freezer", "{'type': 'mqtt', 'to': 'alarms', 'nodeAlarms': true}");
@@ -151,7 +151,7 @@ class NotificationsTest {
 
   @Test
   @Tag("faults")
-  void a_sentence_waits_through_an_outage_and_no_restart_repeats_it(@TempDir Path data) {
+  void a_notification_survives_an_outage_and_is_not_repeated_after_a_restart(@TempDir Path data) {
     restart("store=disk", "data=" + data);
     services.isDown = true;
     watchByNtfy();
@@ -162,7 +162,7 @@ class NotificationsTest {
 
     restart("store=disk", "data=" + data);
     services.isDown = false;
-    hasTold(WARM);
+    awaitNotifications(WARM);
     soon(
         () ->
             assertThat(relais.administration().store().documents().all("notifications")).isEmpty());
@@ -170,15 +170,15 @@ class NotificationsTest {
 
     assertThat(alarm().path("acknowledgedBy").asString()).isEqualTo("admin");
     publish("freezer", -18);
-    hasTold(WARM, NORMAL);
+    awaitNotifications(WARM, NORMAL);
   }
 
   @Test
-  void a_muted_alarm_is_told_when_the_muting_ends() {
+  void a_muted_alarm_is_notified_when_the_muting_ends() {
     watchByNtfy();
     publish("freezer", -4);
     String mute = "/api/v1/alarms/" + alarm().get("id").asString() + "/mute";
-    hasTold(WARM);
+    awaitNotifications(WARM);
 
     api.put(mute, json("{'seconds': 3600}")).is(204);
     publish("freezer", -18);
@@ -191,12 +191,12 @@ class NotificationsTest {
     assertThat(alarm().has("mutedUntil")).isTrue();
     assertThat(services.messages).containsExactly(WARM);
     api.put(mute, json("{'seconds': 0}")).is(204);
-    hasTold(WARM, WARM.replace("-4", "-3"));
+    awaitNotifications(WARM, WARM.replace("-4", "-3"));
   }
 
   @Test
   @Tag("cluster")
-  void a_cluster_tells_once_and_all_its_nodes_know_devices_and_boards() {
+  void a_cluster_notifies_once_and_all_its_nodes_know_devices_and_boards() {
     nodes.create("n1", "n2", "n3");
     api = nodes.api("n1");
     watchByNtfy();
@@ -209,7 +209,7 @@ class NotificationsTest {
         .connect("n2", "probe", options -> options)
         .publishRetained("homeassistant/sensor/f/config", json("{'stat_t': 'freezer'}"), 1)
         .publish("freezer", "-4", 1);
-    hasTold(WARM);
+    awaitNotifications(WARM);
     String leader = alarm().get("node").asString();
     for (String node : List.of("n1", "n2", "n3")) {
       soon(
@@ -228,7 +228,7 @@ class NotificationsTest {
     api = nodes.api(leader.equals("n1") ? "n2" : "n1");
     soon(() -> assertThat(alarm().get("node").asString()).isNotEqualTo(leader));
     publish("freezer", -18);
-    hasTold(WARM, NORMAL);
+    awaitNotifications(WARM, NORMAL);
   }
 
   @Test
@@ -245,7 +245,7 @@ class NotificationsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {403, 407})
-  void a_proxy_that_refuses_is_named(int status) throws IOException {
+  void a_refusal_by_the_proxy_is_reported_with_the_proxy_setting(int status) throws IOException {
     try (var proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       restart("proxy.url=127.0.0.1:" + proxy.getLocalPort());
       var trial =

@@ -34,7 +34,7 @@ public final class StandIns implements AutoCloseable {
 
   volatile boolean isDown;
   private volatile @Nullable SSLContext mailTls;
-  private final FakeHttpServer web = new FakeHttpServer().on("/", this::answer);
+  private final FakeHttpServer web = new FakeHttpServer().on("/", this::respond);
   private final ServerSocket mail;
 
   public StandIns() {
@@ -43,7 +43,7 @@ public final class StandIns implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    Thread.ofVirtual().start(this::takeMail);
+    Thread.ofVirtual().start(this::acceptMail);
   }
 
   public String url() {
@@ -54,7 +54,7 @@ public final class StandIns implements AutoCloseable {
     return "smtp://127.0.0.1:" + mail.getLocalPort();
   }
 
-  private Response answer(Request request) {
+  private Response respond(Request request) {
     String body = request.body();
     String path = request.path();
     if (isDown) {
@@ -83,7 +83,7 @@ public final class StandIns implements AutoCloseable {
     return new Response(status, json(body));
   }
 
-  private void takeMail() {
+  private void acceptMail() {
     while (!mail.isClosed()) {
       try (Socket client = mail.accept()) {
         client.getOutputStream().write("220 ready\r\n".getBytes(UTF_8));

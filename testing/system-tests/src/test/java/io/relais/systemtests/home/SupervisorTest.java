@@ -22,9 +22,9 @@ import tools.jackson.databind.JsonNode;
 /// Tests that a node announces itself to a fake of the Home Assistant Supervisor API.
 class SupervisorTest {
   private final Map<String, JsonNode> posted = new ConcurrentHashMap<>();
-  @AutoClose private final FakeHttpServer supervisor = new FakeHttpServer().on("/", this::answer);
+  @AutoClose private final FakeHttpServer supervisor = new FakeHttpServer().on("/", this::respond);
 
-  private Response answer(Request request) {
+  private Response respond(Request request) {
     if (!request.method().equals("POST") || !request.header("Authorization").equals("Bearer t")) {
       return new Response(400, "{\"result\":\"error\"}");
     }

@@ -90,7 +90,7 @@ class EarlyEndsTest {
   }
 
   @Test
-  void whatever_stage_a_connection_ends_at_it_gives_back_what_it_held() throws Exception {
+  void a_connection_releases_its_memory_whichever_stage_it_ends_in() throws Exception {
     long seed = Long.getLong("relais.seed", 1);
     System.out.println("-Drelais.seed=" + seed);
     Random random = new Random(seed);
@@ -101,7 +101,7 @@ class EarlyEndsTest {
     Collections.shuffle(stages, random);
     for (Stage stage : stages) {
       // Use few client ids, so that some connections take over the sessions of others.
-      bring(stage, "client" + random.nextInt(40));
+      openAtStage(stage, "client" + random.nextInt(40));
     }
     awaitHeld(true);
 
@@ -110,7 +110,7 @@ class EarlyEndsTest {
         socket.setSoLinger(true, 0); // makes close() send a reset
       }
       if (random.nextInt(4) == 0) {
-        answerOne();
+        completeOneLogin();
       }
       socket.close();
     }
@@ -122,9 +122,9 @@ class EarlyEndsTest {
   }
 
   @Test
-  void what_is_held_when_the_node_ends_is_given_back() throws Exception {
+  void held_memory_is_released_when_the_node_stops() throws Exception {
     for (Stage stage : Stage.values()) {
-      bring(stage, stage.name());
+      openAtStage(stage, stage.name());
     }
     awaitHeld(true);
 
@@ -133,7 +133,7 @@ class EarlyEndsTest {
     assertThat(relais.administration().measurements().heldBytes()).isEqualTo(NOTHING);
   }
 
-  private void answerOne() {
+  private void completeOneLogin() {
     Reply reply = waiting.poll();
     if (reply != null) {
       reply.accept(new Answer.Accept("late"));
@@ -150,14 +150,14 @@ class EarlyEndsTest {
                 assertThat(held.senders()).isPositive();
               } else {
                 while (!waiting.isEmpty()) {
-                  answerOne(); // some logins may have started only now
+                  completeOneLogin(); // some logins may have started only now
                 }
                 assertThat(held).isEqualTo(NOTHING);
               }
             });
   }
 
-  private void bring(Stage stage, String clientId) throws IOException {
+  private void openAtStage(Stage stage, String clientId) throws IOException {
     Socket socket = new Socket(relais.tcp().getAddress(), relais.tcp().getPort());
     sockets.add(socket);
     OutputStream out = socket.getOutputStream();

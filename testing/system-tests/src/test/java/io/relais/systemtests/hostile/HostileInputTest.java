@@ -67,7 +67,7 @@ class HostileInputTest {
   private static RelaisProcess broker;
   private static InetSocketAddress webSocket;
   private static InetSocketAddress tls;
-  private static Path authority;
+  private static Path caCertificate;
   private static ResidentMemory memory;
 
   private final List<AutoCloseable> opened = Collections.synchronizedList(new ArrayList<>());
@@ -92,7 +92,7 @@ class HostileInputTest {
             "listeners.2.tls.key=" + certificates.key(),
             "listeners.3.bind=" + unix(),
             "listeners.3.transport=unix");
-    authority = certificates.authority();
+    caCertificate = certificates.authority();
     memory = new ResidentMemory(broker.process().pid());
     // Warm up, so that one-time memory growth is not mistaken for a leak: the pages of the serial
     // collector's initial heap become resident on first use, and then stay resident.
@@ -124,7 +124,7 @@ class HostileInputTest {
   }
 
   @AfterEach
-  void healthyAndNoLarger(TestInfo test) throws Exception {
+  void checkHealthAndMemory(TestInfo test) throws Exception {
     try {
       int during = memory.mebibytes();
       String summary = pair.end();
@@ -241,7 +241,7 @@ class HostileInputTest {
   }
 
   @Test
-  void five_hundred_connections_of_random_bytes_end() throws Exception {
+  void five_hundred_connections_that_send_random_bytes_do_no_harm() throws Exception {
     long seed = Long.getLong("relais.seed", 1);
     System.out.println("-Drelais.seed=" + seed);
     Random random = new Random(seed);
@@ -256,7 +256,7 @@ class HostileInputTest {
   }
 
   @Test
-  void who_never_finishes_a_handshake_is_shown_out() throws Exception {
+  void a_client_that_never_finishes_its_handshake_is_disconnected() throws Exception {
     List<Socket> slow = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       slow.add(dial(broker.tcp()));
@@ -383,7 +383,9 @@ class HostileInputTest {
     Socket plain = dial(tls);
     SSLSocket client =
         (SSLSocket)
-            Trust.context(authority).getSocketFactory().createSocket(plain, "localhost", 0, true);
+            Trust.context(caCertificate)
+                .getSocketFactory()
+                .createSocket(plain, "localhost", 0, true);
     client.setEnabledProtocols(new String[] {"TLSv1.2"});
     client.startHandshake();
     send(client, Wire.encode(new Connecting(MQTT_5, "again").packet(), MQTT_5));
@@ -398,14 +400,14 @@ class HostileInputTest {
   }
 
   @Test
-  void a_publisher_that_never_reads_its_acks_is_held_back_or_shown_out() throws Exception {
+  void a_publisher_that_never_reads_its_acks_is_throttled_or_disconnected() throws Exception {
     Socket socket = connected("ackless", MQTT_3_1_1);
     byte[] publish = Wire.encode(MqttSocket.publishing("nobody/listens", "x", 1, 1), MQTT_3_1_1);
     flood(socket, publish, 2_000_000, Duration.ofSeconds(5));
   }
 
   @Test
-  void a_flood_of_publishes_that_nobody_wants_passes() throws Exception {
+  void a_flood_of_publishes_without_subscribers_is_handled() throws Exception {
     Socket socket = connected("flood", MQTT_5);
     byte[] publish =
         Wire.encode(MqttSocket.publishing("nobody/wants/this", "x".repeat(100), 0, 0), MQTT_5);
@@ -481,7 +483,7 @@ class HostileInputTest {
   }
 
   @Test
-  void acks_of_unknown_ids_are_answered_or_passed_over() {
+  void acks_of_unknown_ids_are_answered_or_ignored() {
     for (ProtocolVersion version : ProtocolVersion.values()) {
       try (MqttSocket socket = new MqttSocket("A", broker.link(), version)) {
         socket.connect("confused" + version.level());

@@ -28,7 +28,7 @@ class KeptSessionsTest {
   private final Clients clients = relais.clients();
 
   @Test
-  void a_client_that_needs_one_more_session_is_refused_and_the_others_come_back() {
+  void a_session_beyond_the_limit_is_refused_while_existing_sessions_can_resume() {
     String first = clients.id();
     String second = clients.id();
     clients.open(MQTT_5).connect(first, Connecting::persistent);
@@ -46,7 +46,7 @@ class KeptSessionsTest {
   }
 
   @Test
-  void wills_of_connected_clients_count_and_one_without_room_is_refused_with_its_connect() {
+  void wills_count_against_the_store_limit_and_a_connect_whose_will_does_not_fit_is_refused() {
     String will = "x".repeat(65_000);
     UnaryOperator<Connecting> withWill = options -> options.will("gone", will, 1, false);
     for (int i = 0; i < 17; i++) {

@@ -25,7 +25,7 @@ class LongNamesTest {
   private final Clients clients = relais.clients();
 
   @Test
-  void long_filters_have_a_bound_and_who_gives_one_back_may_have_another() {
+  void long_filters_are_limited_and_unsubscribing_one_makes_room_for_another() {
     MqttSocket client = clients.open(MQTT_5);
     client.connect(clients.id());
     long refused = relais.count(Counter.STORE_REFUSED_SUBSCRIBES);

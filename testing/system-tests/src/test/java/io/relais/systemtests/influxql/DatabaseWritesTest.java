@@ -77,7 +77,7 @@ class DatabaseWritesTest {
   }
 
   @Test
-  void a_new_alarm_learns_the_current_values_behind_forecasts() {
+  void a_new_alarm_uses_the_current_values_and_ignores_future_points() {
     long inAnHour = Instant.now().plusSeconds(3_600).getEpochSecond();
     query(api, "CREATE DATABASE other").is(200);
     write(

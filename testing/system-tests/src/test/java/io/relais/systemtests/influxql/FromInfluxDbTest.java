@@ -46,7 +46,8 @@ class FromInfluxDbTest {
   @TempDir private Path folder;
 
   @Test
-  void the_page_moves_a_database_and_a_sink_can_bring_new_points_back() throws Exception {
+  void the_documented_steps_migrate_a_database_and_a_sink_can_send_new_points_back()
+      throws Exception {
     try (var influx = new InfluxProcess(Files.createDirectory(folder.resolve("influx")));
         var relais = EmbeddedRelais.start("store=disk", "data=" + folder.resolve("relais"));
         Api api = Api.ready(relais)) {

@@ -129,7 +129,7 @@ class InfluxClientsTest {
   }
 
   @Test
-  void the_python_client_makes_data_frames() {
+  void the_python_client_creates_data_frames() {
     Tool.Outcome outcome = python(viewerKey, "frames");
 
     assertPrinted(

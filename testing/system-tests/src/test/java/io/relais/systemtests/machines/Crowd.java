@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 ///
 /// Owner: the test thread; publisher threads also call [#endSomeSessions].
 final class Crowd {
-  private static final int FILTERS_OF_SESSION = 500;
+  private static final int FILTERS_PER_SESSION = 500;
 
   /// Ending this many sessions frees enough memory for the persistent sessions of any workload.
   private static final int SESSIONS_FREED = 5;
@@ -60,7 +60,7 @@ final class Crowd {
     Packet.Suback suback =
         client.suback(
             Properties.NONE,
-            IntStream.range(0, FILTERS_OF_SESSION)
+            IntStream.range(0, FILTERS_PER_SESSION)
                 .mapToObj(i -> "crowd/%s/%d/sensor/+/state".formatted(clientId, i))
                 .map(filter -> MqttSocket.subscription(filter, 1))
                 .toArray(Packet.Subscription[]::new));

@@ -37,7 +37,7 @@ class MachinesTest {
   /// Uses a larger payload, because the image in the previous test fits entirely into the buffers
   /// of a loopback socket.
   @Test
-  void a_payload_that_no_socket_takes_at_once_is_not_copied_for_each_tls_device()
+  void a_payload_larger_than_the_socket_buffers_is_not_copied_for_each_tls_device()
       throws IOException {
     check(
         new Machine(2, 512, false, 1),

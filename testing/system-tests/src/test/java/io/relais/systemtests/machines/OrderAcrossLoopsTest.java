@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OrderAcrossLoopsTest {
   private static final int LOOPS = 3;
   private static final int BURSTS = 20;
-  private static final int TOPICS_OF_BURST = 25;
+  private static final int TOPICS_PER_BURST = 25;
   private static final int TRIES = 1_000;
   private static final String END = "state/end";
 
@@ -57,7 +57,7 @@ class OrderAcrossLoopsTest {
     var together = new Phaser(2);
     MqttSocket a = client();
     MqttSocket b = client();
-    int topics = BURSTS * TOPICS_OF_BURST;
+    int topics = BURSTS * TOPICS_PER_BURST;
 
     var other =
         CompletableFuture.runAsync(
@@ -126,8 +126,8 @@ class OrderAcrossLoopsTest {
     try {
       for (int burst = 0; burst < BURSTS; burst++) {
         List<Packet.Publish> messages = new ArrayList<>();
-        for (int i = 0; i < TOPICS_OF_BURST; i++) {
-          String topic = "state/" + (burst * TOPICS_OF_BURST + i);
+        for (int i = 0; i < TOPICS_PER_BURST; i++) {
+          String topic = "state/" + (burst * TOPICS_PER_BURST + i);
           int packetId = qos == 0 ? 0 : publisher.nextPacketId();
           messages.add(
               new Packet.Publish(

@@ -16,7 +16,7 @@ class FirstAttemptTest {
 
   @Test
   @Tag("tools")
-  void a_missing_ssh_client_is_named() {
+  void a_missing_ssh_client_is_reported() {
     assertThat(failedDryRun(home.toString()))
         .contains("the manager needs the program ssh on this machine");
   }

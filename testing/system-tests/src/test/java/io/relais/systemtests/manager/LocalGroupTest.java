@@ -73,14 +73,14 @@ class LocalGroupTest {
     shell.works("status");
     shell.fails("status", "--check");
     secretsStayPrivate(password);
-    assertThat(shell.ends(2, "destroy")).contains("--yes");
+    assertThat(shell.exitsWith(2, "destroy")).contains("--yes");
   }
 
   private void aSecondManagerIsRefusedAndTheFirstIsInterrupted() {
     try (ServerProcess first = shell.begin("install")) {
       Shell.awaitOutput(first, "check the machine");
       Commands.run("sh", "-c", "kill -STOP " + first.pid());
-      assertThat(shell.ends(3, "stop")).contains("process " + first.pid());
+      assertThat(shell.exitsWith(3, "stop")).contains("process " + first.pid());
       Commands.run("sh", "-c", "kill -TERM $0; kill -CONT $0", "" + first.pid());
       first.awaitEnd(Shell.TIMEOUT);
       assertThat(first.output())

@@ -151,7 +151,7 @@ class ScalewayModuleTest {
   }
 
   @Test
-  void without_credentials_it_says_where_to_get_them(@TempDir Path home) {
+  void without_credentials_the_manager_explains_where_to_get_them(@TempDir Path home) {
     Shell.terraform(home, "version");
     try (var shell = new Shell(home)) {
       shell.environment.putAll(

@@ -46,7 +46,7 @@ class ScreensTest {
   }
 
   @Test
-  void arrow_keys_and_enter_lead_from_nothing_to_a_dashboard_and_back() throws IOException {
+  void a_group_is_created_used_and_destroyed_with_only_arrow_keys_and_enter() throws IOException {
     try (var user = new Tmux(shell)) {
       user.showsExactly(
           """

@@ -77,7 +77,7 @@ final class Shell implements AutoCloseable {
   /// Runs the command and checks its exit code.
   ///
   /// @return the command's output
-  String ends(int code, String command, Object... arguments) {
+  String exitsWith(int code, String command, Object... arguments) {
     long startNanos = System.nanoTime();
     try {
       if (program == null || !program.has(environment)) {
@@ -96,11 +96,11 @@ final class Shell implements AutoCloseable {
   }
 
   String works(String command, Object... arguments) {
-    return ends(0, command, arguments);
+    return exitsWith(0, command, arguments);
   }
 
   String fails(String command, Object... arguments) {
-    return ends(1, command, arguments);
+    return exitsWith(1, command, arguments);
   }
 
   static void awaitOutput(ServerProcess manager, String words) {

@@ -50,9 +50,9 @@ class SshGroupTest {
       shell.works(
           "create", "-i", hosts.key(), "--hosts", "root@%s,ann@%s,ann@%s".formatted(a, b, c));
       shell.edit(text -> text + Shell.QUICK);
-      mendAccess(a, b, c);
+      fixAccessProblems(a, b, c);
       a.run("echo 'printf Welcome' >/root/.bashrc; usermod --shell /bin/bash root");
-      mendMachines(a, b);
+      fixMachineProblems(a, b);
       addDevice(Shell.find("password: (\\S+)", shell.works("install")));
       assertThat(shell.works("run", "--sudo", "--", "id", "-un")).contains("lyon-3 | root");
       assertThat(shell.works("logs", "lyon-2", "-n", 200)).contains("Relais is ready");
@@ -142,7 +142,7 @@ class SshGroupTest {
     return shell.fails("install", "--package", Packages.archive());
   }
 
-  private void mendAccess(Hosts.Host a, Hosts.Host b, Hosts.Host c) {
+  private void fixAccessProblems(Hosts.Host a, Hosts.Host b, Hosts.Host c) {
     String addKey = "cp -r /root/.ssh /home/ann; chown -R ann /home/ann/.ssh";
     Stream.of(b, c).forEach(host -> host.run("useradd -m ann; echo 'ann:her password' | chpasswd"));
     a.run("systemctl stop ssh");
@@ -170,7 +170,7 @@ class SshGroupTest {
     c.run("usermod -aG sudo ann");
   }
 
-  private void mendMachines(Hosts.Host a, Hosts.Host b) {
+  private void fixMachineProblems(Hosts.Host a, Hosts.Host b) {
     a.run("systemd-run --unit squatter --socket-property ListenStream=1883 /bin/true");
     b.run("mkdir /var/lib/relais; mount -t tmpfs -o size=20m none /var/lib/relais");
     assertThat(installFails())
@@ -280,7 +280,7 @@ class SshGroupTest {
   @Test
   void a_version_from_dockers_own_repository_is_refused_at_once() {
     assertThat(
-            shell.ends(
+            shell.exitsWith(
                 2,
                 "create",
                 "--host",

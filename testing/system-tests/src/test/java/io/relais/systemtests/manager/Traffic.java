@@ -31,7 +31,7 @@ final class Traffic implements AutoCloseable {
   private final BitSet received = new BitSet(); // guarded by its own monitor
   private final AtomicInteger acknowledged = new AtomicInteger();
   private final AtomicLong longestGapNanos = new AtomicLong();
-  private final long begun;
+  private final long startNanos;
   private volatile boolean closed;
 
   Traffic(List<String> addresses) {
@@ -39,9 +39,9 @@ final class Traffic implements AutoCloseable {
     try (MqttSocket first = connect(0, "subscriber")) {
       first.subscribe("load", 1).disconnect();
     }
-    begun = System.nanoTime();
-    Thread.ofPlatform().daemon().start(() -> keep("subscriber", 0, this::receive));
-    Thread.ofPlatform().daemon().start(() -> keep("publisher", 1, this::publish));
+    startNanos = System.nanoTime();
+    Thread.ofPlatform().daemon().start(() -> runWithFailover("subscriber", 0, this::receive));
+    Thread.ofPlatform().daemon().start(() -> runWithFailover("publisher", 1, this::publish));
   }
 
   private MqttSocket connect(int node, String id) {
@@ -55,7 +55,7 @@ final class Traffic implements AutoCloseable {
     return client;
   }
 
-  private void keep(String id, int first, Consumer<MqttSocket> work) {
+  private void runWithFailover(String id, int first, Consumer<MqttSocket> work) {
     long served = System.nanoTime();
     for (int node = first; !closed; node++) {
       try (MqttSocket client = connect(node, id)) {
@@ -72,7 +72,7 @@ final class Traffic implements AutoCloseable {
 
   private void publish(MqttSocket client) {
     int from = acknowledged.get();
-    LockSupport.parkNanos(begun + from / WINDOW * WINDOW_NANOS - System.nanoTime());
+    LockSupport.parkNanos(startNanos + from / WINDOW * WINDOW_NANOS - System.nanoTime());
     client.sendTogether(
         IntStream.range(0, WINDOW)
             .mapToObj(i -> MqttSocket.publishing("load", "" + (from + i), 1, i + 1))
@@ -98,7 +98,7 @@ final class Traffic implements AutoCloseable {
     System.out.printf(
         "%d messages, %d a second; the longest gap in service was %d ms%n",
         all,
-        all * 1_000_000_000L / (System.nanoTime() - begun),
+        all * 1_000_000_000L / (System.nanoTime() - startNanos),
         TimeUnit.NANOSECONDS.toMillis(longestGapNanos.get()));
     await()
         .atMost(Duration.ofMinutes(2))

@@ -26,7 +26,7 @@ class SessionModelTest {
   private static final List<String> FILTERS = List.of("a", "b", "c/#");
 
   @Test
-  void every_session_equals_its_model_over_random_histories() {
+  void every_session_matches_its_model_over_random_histories() {
     long first = Long.getLong("relais.seed", 1);
 
     try (BrokerUnderTest broker = BrokerUnderTest.start()) {

@@ -61,7 +61,8 @@ class ClientHabitsTest {
   }
 
   @Test
-  void a_client_is_heard_while_messages_wait_for_it() throws IOException {
+  void packets_from_a_client_are_processed_while_its_outgoing_messages_are_backed_up()
+      throws IOException {
     try (var relais = EmbeddedRelais.start()) {
       MqttSocket listener = relais.clients().connected(MQTT_5).subscribe("up", 0);
       Socket slow = flooded(relais, 0);
@@ -77,7 +78,7 @@ class ClientHabitsTest {
 
   @Test
   @Tag("faults")
-  void a_client_lives_as_long_as_it_reads() throws IOException {
+  void the_keep_alive_does_not_expire_while_a_client_is_reading() throws IOException {
     try (var relais = EmbeddedRelais.start()) {
       MqttSocket willWatcher = relais.clients().connected(MQTT_5).subscribe("will", 0);
       Socket slow = flooded(relais, 3);
@@ -153,7 +154,7 @@ class ClientHabitsTest {
   }
 
   @Test
-  void a_narrowed_filter_delivers_only_what_may_be_read_also_retained_and_queued() {
+  void a_narrowed_filter_delivers_only_permitted_messages_including_retained_and_queued_ones() {
     try (var relais = EmbeddedRelais.start("authorization.wide-filters=narrow")) {
       Api api = Api.ready(relais);
       api.put(
@@ -192,7 +193,7 @@ class ClientHabitsTest {
   }
 
   @Test
-  void rules_and_users_of_the_api_count_only_on_their_listeners() throws IOException {
+  void rules_and_users_from_the_api_apply_only_to_their_listeners() throws IOException {
     try (var relais =
         EmbeddedRelais.start(
             "listeners.0.name=lan",
@@ -230,7 +231,7 @@ class ClientHabitsTest {
   }
 
   @Test
-  void a_listener_on_an_interface_does_not_answer_on_another_or_start_without_it()
+  void a_listener_bound_to_an_interface_requires_it_and_is_unreachable_on_others()
       throws IOException {
     assertThatThrownBy(() -> EmbeddedRelais.start("listeners.0.bind-interface=missing0"))
         .hasMessageContaining("there is no network interface missing0");
@@ -264,7 +265,7 @@ class ClientHabitsTest {
   }
 
   @Test
-  void a_disconnect_is_logged_with_client_reason_and_key() {
+  void a_disconnect_is_logged_with_the_client_the_reason_and_the_setting() {
     try (var relais = RelaisProcess.start();
         var clients = new Clients(relais)) {
       MqttSocket camera = clients.open(MQTT_3_1_1);
@@ -298,7 +299,7 @@ class ClientHabitsTest {
   }
 
   @Test
-  void what_a_clean_member_has_not_acknowledged_goes_to_another() {
+  void unacknowledged_messages_of_a_clean_session_member_go_to_another_member() {
     try (var relais = EmbeddedRelais.start()) {
       Clients clients = relais.clients();
       MqttSocket leaving = clients.connected(MQTT_3_1_1).subscribe("$share/g/jobs", 1);

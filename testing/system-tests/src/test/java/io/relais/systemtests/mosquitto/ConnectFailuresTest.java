@@ -77,7 +77,8 @@ class ConnectFailuresTest {
               "host name"));
 
   @Test
-  void each_failure_is_told_apart(@TempDir Path folder) throws IOException {
+  void each_failure_is_reported_with_its_own_cause_and_fix(@TempDir Path folder)
+      throws IOException {
     var files = OpenSslFiles.in(folder);
     Object[] ports = Stream.generate(ServerProcess::freePort).limit(4).toArray();
     Files.writeString(

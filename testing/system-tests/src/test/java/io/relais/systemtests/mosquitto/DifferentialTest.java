@@ -65,7 +65,7 @@ class DifferentialTest {
 
     /// Returns the listeners named in the case's first line, which has the form `name | A tcp, B
     /// tls`.
-    List<String> doors() {
+    List<String> listeners() {
       return List.of(name.substring(name.indexOf("| ") + 2).split(", "));
     }
 
@@ -101,7 +101,7 @@ class DifferentialTest {
 
   @ParameterizedTest
   @MethodSource("cases")
-  void relais_lets_in_no_more_than_mosquitto_and_loses_no_client_without_saying_so(Case given)
+  void relais_allows_no_more_than_mosquitto_and_reports_any_access_lost_in_the_import(Case given)
       throws IOException {
     write(given);
     Set<String> before = byMosquitto(given);
@@ -175,7 +175,7 @@ class DifferentialTest {
             "-c",
             folder.resolve("mosquitto.conf").toString());
     try (var process =
-        ServerProcess.start("mosquitto", command, folder, MosquittoProcess::saysReady)) {
+        ServerProcess.start("mosquitto", command, folder, MosquittoProcess::isReadyLine)) {
       process.awaitReady();
       return probed(given);
     }
@@ -200,9 +200,9 @@ class DifferentialTest {
 
   private Set<String> probed(Case given) {
     try (var probes = new Probes(certificates)) {
-      for (String listener : given.doors()) {
+      for (String listener : given.listeners()) {
         String[] words = listener.split(" ", 2);
-        probes.knock(
+        probes.probeListener(
             words[0],
             words[1],
             Objects.requireNonNull(ports.get(words[0])),

@@ -62,7 +62,7 @@ final class Probes implements AutoCloseable {
   /// Tries to connect to a listener in various ways.
   ///
   /// @param kind `tcp`, `tls`, `ws`, `wss` or `unix`
-  void knock(String listener, String kind, int port, Path socket) {
+  void probeListener(String listener, String kind, int port, Path socket) {
     var at = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port);
     switch (kind) {
       case "tcp" -> {

@@ -151,7 +151,7 @@ class ProxiesTest {
     return tls("8084", null).webSocket("localhost", "/mqtt", List.of("mqtt"));
   }
 
-  private static ReasonCode answer(Link link, UnaryOperator<Connecting> customizer) {
+  private static ReasonCode connackReason(Link link, UnaryOperator<Connecting> customizer) {
     try (var client = new MqttSocket("device", link, MQTT_5)) {
       return client.sendConnect("device", customizer).expect(Packet.Connack.class).reason();
     }
@@ -163,9 +163,9 @@ class ProxiesTest {
         var proxy = haproxy()) {
       await().until(() -> proxy.output().contains("mqtt-certificates/n1 is DOWN"));
 
-      assertThat(answer(tls("8883", null), options -> options))
+      assertThat(connackReason(tls("8883", null), options -> options))
           .isEqualTo(ReasonCode.NOT_AUTHORIZED);
-      assertThat(answer(tls("8883", null), options -> options.username("bob")))
+      assertThat(connackReason(tls("8883", null), options -> options.username("bob")))
           .isEqualTo(ReasonCode.SUCCESS);
       try (var ann = new MqttSocket("ann", tls("8884", "ann"), MQTT_5)) {
         ann.connect("pump", options -> options.username("admin"));
@@ -181,13 +181,13 @@ class ProxiesTest {
   }
 
   @Test
-  void nginx_passes_on_both_transports() throws IOException {
+  void nginx_forwards_both_transports() throws IOException {
     try (var _ = node(1);
         var _ = node(2);
         var _ = nginx()) {
-      assertThat(answer(tls("8883", null), options -> options.username("ann")))
+      assertThat(connackReason(tls("8883", null), options -> options.username("ann")))
           .isEqualTo(ReasonCode.SUCCESS);
-      assertThat(answer(webSocket(), options -> options.username("bob")))
+      assertThat(connackReason(webSocket(), options -> options.username("bob")))
           .isEqualTo(ReasonCode.SUCCESS);
     }
   }
@@ -200,7 +200,7 @@ class ProxiesTest {
         "allow-anonymous: false, allow-local-anonymous: true, trusted-proxies: [127.0.0.1] | NOT_AUTHORIZED",
         "allow-anonymous: true | SUCCESS"
       })
-  void a_stranger_behind_a_proxy_on_this_machine_is_not_local(String keys, ReasonCode expected)
+  void a_remote_client_behind_a_proxy_on_this_machine_is_not_local(String keys, ReasonCode expected)
       throws IOException {
     InetSocketAddress direct = standIn("10.0.0.1:8083");
     String yaml =
@@ -210,7 +210,7 @@ class ProxiesTest {
         var _ = nginx();
         var stranger = new MqttSocket("stranger", webSocket(), MQTT_5)) {
       assertThat(
-              answer(
+              connackReason(
                   Link.tcp(direct).webSocket("localhost", "/mqtt", List.of("mqtt")),
                   options -> options))
           .isEqualTo(ReasonCode.SUCCESS);

@@ -106,7 +106,8 @@ class TlsFilesTest {
     "certificate=both.pem ca=password, contains no certificate",
     "certificate=both.pem ca-directory=nowhere, nowhere: not found"
   })
-  void the_check_of_a_configuration_names_what_would_stop_the_node(String keys, String cause) {
+  void the_configuration_check_reports_tls_files_that_would_prevent_startup(
+      String keys, String cause) {
     var sources = new Sources(null, Map.of(), List.of(), List.of(listener(keys)));
 
     assertThatThrownBy(() -> FileCheck.of(ConfigurationLoader.load(sources)))
@@ -136,7 +137,7 @@ class TlsFilesTest {
   }
 
   @Test
-  void all_suites_with_forward_secrecy_are_offered_unless_some_are_named() {
+  void all_suites_with_forward_secrecy_are_offered_unless_ciphers_are_configured() {
     String keys = "certificate=rsa.crt key=rsa.key";
     try (var all = EmbeddedRelais.start(listener(keys));
         var restricted =
@@ -160,7 +161,7 @@ class TlsFilesTest {
   }
 
   @Test
-  void a_client_may_ask_for_any_host_name() {
+  void a_client_may_send_any_server_name() {
     int port = ServerProcess.freePort();
     try (var _ =
         RelaisProcess.start(

@@ -30,9 +30,9 @@ final class AcmeProxy implements AutoCloseable {
   private static final Map<String, String> JSON_TYPE = Map.of("Content-Type", "application/json");
 
   volatile boolean failsDownloads;
-  final AtomicBoolean revokesOne = new AtomicBoolean();
-  final AtomicBoolean dropsOneOrder = new AtomicBoolean();
-  final List<String> askedAbout = new CopyOnWriteArrayList<>();
+  final AtomicBoolean revokeNext = new AtomicBoolean();
+  final AtomicBoolean dropNextOrder = new AtomicBoolean();
+  final List<String> renewalInfoRequests = new CopyOnWriteArrayList<>();
   final List<String> replaced = new CopyOnWriteArrayList<>();
 
   private final FakeHttpServer server;
@@ -44,24 +44,24 @@ final class AcmeProxy implements AutoCloseable {
     tls =
         new ClientTls(certificates.authority(), certificates.certificate(), certificates.key())
             .context();
-    server = new FakeHttpServer(tls).on("/", this::answer);
+    server = new FakeHttpServer(tls).on("/", this::respond);
   }
 
   String url() {
     return server.url();
   }
 
-  private Response answer(Request request) throws IOException {
+  private Response respond(Request request) throws IOException {
     String path = request.path();
     String body = request.body();
-    if (path.equals("/order-plz") && dropsOneOrder.getAndSet(false)) {
+    if (path.equals("/order-plz") && dropNextOrder.getAndSet(false)) {
       throw new IOException("The proxy closes the connection");
     } else if (path.startsWith("/certZ/") && failsDownloads) {
       return new Response(503, "{}", JSON_TYPE);
     } else if (path.startsWith("/ari/")) {
 
-      Instant start = Instant.now().plus(Duration.ofDays(revokesOne.getAndSet(false) ? -1 : 3));
-      askedAbout.add(path.substring("/ari/".length()));
+      Instant start = Instant.now().plus(Duration.ofDays(revokeNext.getAndSet(false) ? -1 : 3));
+      renewalInfoRequests.add(path.substring("/ari/".length()));
       return new Response(
           200,
           json(

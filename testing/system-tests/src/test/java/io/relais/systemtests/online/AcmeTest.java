@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("servers")
 class AcmeTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
-  private static final Duration USUAL_LIFE = Duration.ofDays(90);
+  private static final Duration DEFAULT_LIFETIME = Duration.ofDays(90);
   private static final String DOMAIN = "mqtt.example.com";
 
   @TempDir private Path folder;
@@ -52,8 +52,8 @@ class AcmeTest {
 
   /// Returns the certificate that the server presents, after verifying its CA, validity period and
   /// host name as a client would.
-  private static X509Certificate shown(Pebble pebble, InetSocketAddress at, String name)
-      throws IOException {
+  private static X509Certificate presentedCertificate(
+      Pebble pebble, InetSocketAddress at, String name) throws IOException {
     var sockets = new ClientTls(pebble.root(), null, null).context().getSocketFactory();
     try (var plain = new Socket(at.getAddress(), at.getPort());
         var socket = (SSLSocket) sockets.createSocket(plain, name, at.getPort(), true)) {
@@ -65,13 +65,13 @@ class AcmeTest {
     }
   }
 
-  private static X509Certificate awaited(
+  private static X509Certificate awaitCertificate(
       Pebble pebble, InetSocketAddress at, String name, X509Certificate... old) {
     return await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(300))
         .ignoreExceptionsInstanceOf(IOException.class)
-        .until(() -> shown(pebble, at, name), now -> !List.of(old).contains(now));
+        .until(() -> presentedCertificate(pebble, at, name), now -> !List.of(old).contains(now));
   }
 
   private static String dashboard(Pebble pebble, EmbeddedRelais relais) throws IOException {
@@ -93,12 +93,12 @@ class AcmeTest {
 
   @Test
   void listener_and_dashboard_get_a_certificate_that_survives_a_restart() throws IOException {
-    try (var pebble = new Pebble(folder, USUAL_LIFE, false);
+    try (var pebble = new Pebble(folder, DEFAULT_LIFETIME, false);
         var relais =
             EmbeddedRelais.start(
                 settings(pebble, "admin.tls.acme=true", "acme.email=ops@example.com"))) {
-      X509Certificate first = awaited(pebble, relais.listener(0), DOMAIN);
-      assertThat(awaited(pebble, relais.api(), DOMAIN)).isEqualTo(first);
+      X509Certificate first = awaitCertificate(pebble, relais.listener(0), DOMAIN);
+      assertThat(awaitCertificate(pebble, relais.api(), DOMAIN)).isEqualTo(first);
       assertThat(dashboard(pebble, relais))
           .startsWith("HTTP/1.1 200")
           .doesNotContainIgnoringCase("Strict-Transport-Security");
@@ -111,18 +111,19 @@ class AcmeTest {
       assertThat(dashboard(pebble, relais))
           .containsIgnoringCase("Strict-Transport-Security: max-age=172800");
 
-      assertThat(shown(pebble, relais.listener(0), DOMAIN)).isEqualTo(first);
+      assertThat(presentedCertificate(pebble, relais.listener(0), DOMAIN)).isEqualTo(first);
       assertThat(pebble.issued()).isOne();
 
       relais.restart(settings(pebble, "acme.domains=" + DOMAIN + ",Second.Example.com."));
 
-      assertThat(shown(pebble, relais.listener(0), DOMAIN)).isNotNull();
-      assertThat(awaited(pebble, relais.listener(0), "second.example.com")).isNotEqualTo(first);
+      assertThat(presentedCertificate(pebble, relais.listener(0), DOMAIN)).isNotNull();
+      assertThat(awaitCertificate(pebble, relais.listener(0), "second.example.com"))
+          .isNotEqualTo(first);
     }
   }
 
   @Test
-  void an_order_is_resumed_and_renewed_when_the_authority_or_an_operator_says_so()
+  void an_order_is_resumed_and_the_certificate_is_renewed_when_the_ca_or_an_operator_requests_it()
       throws IOException {
     // The certificate's lifetime is shorter than `alarms.certificate`.
     try (var pebble = new Pebble(folder, Duration.ofDays(6), false);
@@ -134,17 +135,17 @@ class AcmeTest {
         assertThat(alarm(api)).contains("HTTP 503");
         proxy.failsDownloads = false;
         relais.restart(settings);
-        X509Certificate first = awaited(pebble, relais.listener(0), DOMAIN);
+        X509Certificate first = awaitCertificate(pebble, relais.listener(0), DOMAIN);
         assertThat(pebble.issued()).isOne();
-        await().atMost(TIMEOUT).until(() -> !proxy.askedAbout.isEmpty());
+        await().atMost(TIMEOUT).until(() -> !proxy.renewalInfoRequests.isEmpty());
 
-        proxy.revokesOne.set(true);
+        proxy.revokeNext.set(true);
         api.on(relais).post("/api/v1/acme/renew", "").is(200);
 
-        await().atMost(TIMEOUT).until(() -> proxy.askedAbout.size() == 3);
+        await().atMost(TIMEOUT).until(() -> proxy.renewalInfoRequests.size() == 3);
         assertThat(pebble.issued()).isEqualTo(3);
-        assertThat(proxy.replaced).isEqualTo(proxy.askedAbout.subList(0, 2));
-        assertThat(awaited(pebble, relais.listener(0), DOMAIN, first).getPublicKey())
+        assertThat(proxy.replaced).isEqualTo(proxy.renewalInfoRequests.subList(0, 2));
+        assertThat(awaitCertificate(pebble, relais.listener(0), DOMAIN, first).getPublicKey())
             .isNotEqualTo(first.getPublicKey());
         assertThat(api.on(relais).get("/api/v1/alarms").body()).doesNotContain("certificate");
       }
@@ -154,7 +155,7 @@ class AcmeTest {
   @Test
   void a_cluster_orders_once_and_any_node_answers_the_challenge() throws IOException {
     // The CA can reach only n1, which has its own domain.
-    try (var pebble = new Pebble(folder, USUAL_LIFE, false);
+    try (var pebble = new Pebble(folder, DEFAULT_LIFETIME, false);
         var cluster =
             new LoopbackCluster(
                 folder,
@@ -167,19 +168,21 @@ class AcmeTest {
                                 : "acme.bind=127.0.0.1:0")))) {
       cluster.start("n1", "n2", "n3");
 
-      X509Certificate shared = awaited(pebble, cluster.node("n2").listener(0), DOMAIN);
+      X509Certificate shared = awaitCertificate(pebble, cluster.node("n2").listener(0), DOMAIN);
 
-      assertThat(awaited(pebble, cluster.node("n3").listener(0), DOMAIN)).isEqualTo(shared);
-      assertThat(awaited(pebble, cluster.node("n1").listener(0), "n1.example.com"))
+      assertThat(awaitCertificate(pebble, cluster.node("n3").listener(0), DOMAIN))
+          .isEqualTo(shared);
+      assertThat(awaitCertificate(pebble, cluster.node("n1").listener(0), "n1.example.com"))
           .isNotEqualTo(shared);
       assertThat(pebble.issued()).isEqualTo(2);
     }
   }
 
   @Test
-  void a_hook_gets_a_wildcard_from_an_authority_with_external_accounts() throws IOException {
+  void a_dns_hook_obtains_a_wildcard_certificate_from_a_ca_with_external_account_binding()
+      throws IOException {
     Path calls = folder.resolve("calls");
-    try (var pebble = new Pebble(folder, USUAL_LIFE, true);
+    try (var pebble = new Pebble(folder, DEFAULT_LIFETIME, true);
         var relais =
             EmbeddedRelais.start(
                 settings(
@@ -190,7 +193,7 @@ class AcmeTest {
                     "acme.key-type=rsa",
                     "acme.eab-kid=kid-1",
                     "acme.eab-hmac-key=" + Pebble.EAB_KEY))) {
-      X509Certificate certificate = awaited(pebble, relais.listener(0), DOMAIN);
+      X509Certificate certificate = awaitCertificate(pebble, relais.listener(0), DOMAIN);
 
       assertThat(certificate.getPublicKey().getAlgorithm()).isEqualTo("RSA");
       assertThat(calls)
@@ -203,7 +206,7 @@ class AcmeTest {
   @Test
   void the_stored_account_renews_without_the_external_account_key_and_survives_a_lost_connection()
       throws IOException {
-    try (var pebble = new Pebble(folder, USUAL_LIFE, true);
+    try (var pebble = new Pebble(folder, DEFAULT_LIFETIME, true);
         var proxy = pebble.proxy()) {
       String directory = "acme.directory=" + proxy.url() + "/dir";
       try (var relais = EmbeddedRelais.start(settings(pebble, directory))) {
@@ -212,10 +215,10 @@ class AcmeTest {
         relais.restart(
             settings(
                 pebble, directory, "acme.eab-kid=kid-1", "acme.eab-hmac-key=" + Pebble.EAB_KEY));
-        X509Certificate first = awaited(pebble, relais.listener(0), DOMAIN);
+        X509Certificate first = awaitCertificate(pebble, relais.listener(0), DOMAIN);
 
         relais.restart(settings(pebble, directory));
-        proxy.dropsOneOrder.set(true);
+        proxy.dropNextOrder.set(true);
         api.on(relais).post("/api/v1/acme/renew", "").is(200);
 
         Api restarted = api.on(relais);
@@ -223,15 +226,15 @@ class AcmeTest {
             .atMost(TIMEOUT)
             .failFast(() -> restarted.get("/api/v1/alarms").body().contains("acme-failing"))
             .until(() -> pebble.issued() == 2);
-        awaited(pebble, relais.listener(0), DOMAIN, first);
-        assertThat(proxy.dropsOneOrder).isFalse();
+        awaitCertificate(pebble, relais.listener(0), DOMAIN, first);
+        assertThat(proxy.dropNextOrder).isFalse();
       }
     }
   }
 
   @Test
-  void an_alarm_says_why_the_authority_refuses_and_a_restart_tries_again() throws IOException {
-    try (var pebble = new Pebble(folder, USUAL_LIFE, false);
+  void an_alarm_says_why_the_ca_refuses_and_a_restart_retries() throws IOException {
+    try (var pebble = new Pebble(folder, DEFAULT_LIFETIME, false);
         var relais = EmbeddedRelais.start(settings(pebble, "acme.bind=127.0.0.1:0"))) {
       Api api = Api.ready(relais);
       assertThat(alarm(api))
@@ -243,7 +246,7 @@ class AcmeTest {
 
       relais.restart(settings(pebble));
 
-      awaited(pebble, relais.listener(0), DOMAIN);
+      awaitCertificate(pebble, relais.listener(0), DOMAIN);
       Api again = api.on(relais);
       await()
           .atMost(TIMEOUT)
@@ -252,8 +255,8 @@ class AcmeTest {
   }
 
   @Test
-  void a_failing_hook_is_named_without_its_output() throws IOException {
-    try (var pebble = new Pebble(folder, USUAL_LIFE, false);
+  void a_failing_hook_is_reported_without_its_output() throws IOException {
+    try (var pebble = new Pebble(folder, DEFAULT_LIFETIME, false);
         var relais =
             EmbeddedRelais.start(
                 settings(pebble, "acme.dns-hook=" + pebble.script("echo token=hush; exit 7")))) {

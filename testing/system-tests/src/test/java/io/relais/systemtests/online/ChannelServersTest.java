@@ -42,7 +42,8 @@ class ChannelServersTest {
   }
 
   @Test
-  void they_get_title_priority_and_link_once_their_authority_is_trusted() throws IOException {
+  void ntfy_and_mailpit_receive_title_priority_and_link_once_their_ca_is_trusted()
+      throws IOException {
     Certificates certificates = Certificates.make(folder);
     String ntfy = address();
     String feed = address();

@@ -37,14 +37,14 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests single sign-on with a fake provider, which can send responses that a correct provider
 /// would not. `SingleSignOnTest` uses a real provider.
 class IdTokenTest {
-  private final Map<String, Object> answers = new ConcurrentHashMap<>();
+  private final Map<String, Object> responses = new ConcurrentHashMap<>();
   private final ECKey key = new ECKeyGenerator(Curve.P_256).generate();
   @AutoClose private final FakeHttpServer provider = new FakeHttpServer();
   private final String issuer = provider.url();
   @RegisterExtension private final EmbeddedRelais relais = EmbeddedRelais.start(settings());
 
   IdTokenTest() throws JOSEException {
-    answers.put(
+    responses.put(
         "/.well-known/openid-configuration",
         Map.of(
             "issuer",
@@ -57,11 +57,12 @@ class IdTokenTest {
             issuer + "/me",
             "jwks_uri",
             issuer + "/keys"));
-    answers.put("/keys", new JWKSet(key).toJSONObject());
-    answers.put("/me", Map.of("sub", "17"));
+    responses.put("/keys", new JWKSet(key).toJSONObject());
+    responses.put("/me", Map.of("sub", "17"));
     provider.on(
         "/",
-        request -> new Response(200, Json.MAPPER.writeValueAsString(answers.get(request.path()))));
+        request ->
+            new Response(200, Json.MAPPER.writeValueAsString(responses.get(request.path()))));
   }
 
   private String[] settings(String... more) {
@@ -113,7 +114,7 @@ class IdTokenTest {
                 start.text("url").replaceFirst(".*&nonce=(\\w+).*", "$1")));
     claims.putAll(JSONObjectUtils.parse(Api.json(changes)));
     claims.values().removeIf(Objects::isNull);
-    answers.put(
+    responses.put(
         "/token", Map.of("access_token", "a", "id_token", signed(key, JWTClaimsSet.parse(claims))));
     return api.post(
         "/api/v1/session/sso",
@@ -141,7 +142,7 @@ class IdTokenTest {
   }
 
   @Test
-  void a_person_called_admin_is_not_the_account() throws Exception {
+  void an_sso_user_named_admin_is_not_the_local_admin_account() throws Exception {
     Api person = api(signIn("{'preferred_username': 'admin', 'groups': 'staff'}").text("token"));
 
     assertThat(person.get("/api/v1/session").text("username")).isEqualTo("admin (SSO)");
@@ -173,13 +174,13 @@ class IdTokenTest {
   }
 
   @Test
-  void a_provider_that_is_wrong_or_away_is_named_and_passwords_still_work() {
+  void a_misconfigured_or_unreachable_provider_is_reported_and_passwords_still_work() {
     Api api = api(null);
     String start = "/api/v1/session/sso/start";
 
-    answers.put("/.well-known/openid-configuration", "a page");
+    responses.put("/.well-known/openid-configuration", "a page");
     assertThat(api.post(start, "").is(503).text("detail")).contains("check admin.oidc.issuer");
-    answers.put("/.well-known/openid-configuration", Map.of("issuer", "https://id.example.com"));
+    responses.put("/.well-known/openid-configuration", Map.of("issuer", "https://id.example.com"));
     assertThat(api.post(start, "").is(503).text("detail"))
         .contains("reports its issuer as https://id.example.com");
     provider.close();
@@ -188,7 +189,7 @@ class IdTokenTest {
   }
 
   @Test
-  void the_keys_of_a_provider_without_an_audience_get_a_warning() {
+  void configuring_jwks_without_an_audience_causes_a_warning() {
     relais.restart("authentication.jwt.jwks=" + issuer + "/keys");
     Api api = Api.ready(relais);
     assertThat(api.get("/api/v1/configuration/warnings").body())

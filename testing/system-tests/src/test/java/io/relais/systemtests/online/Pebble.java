@@ -27,15 +27,15 @@ final class Pebble implements AutoCloseable {
   private final int challengePort = ServerProcess.freePort();
   private final int recordsPort = ServerProcess.freePort();
   private final Path home;
-  private final Certificates own;
+  private final Certificates certificates;
   private final Path root;
-  private final ServerProcess names;
+  private final ServerProcess dnsServer;
   private final ServerProcess server;
 
   /// @param life the lifetime of the certificates that Pebble issues
   Pebble(Path home, Duration life, boolean needsExternalAccount) throws IOException {
     this.home = home;
-    own = Certificates.make(home);
+    certificates = Certificates.make(home);
     String dns = "127.0.0.1:" + ServerProcess.freePort();
     String management = "127.0.0.1:" + ServerProcess.freePort();
     Files.writeString(
@@ -48,14 +48,14 @@ final class Pebble implements AutoCloseable {
             .formatted(
                 port,
                 management,
-                own.certificate(),
-                own.key(),
+                certificates.certificate(),
+                certificates.key(),
                 challengePort,
                 life.toSeconds(),
                 needsExternalAccount,
                 EAB_KEY));
     String pebble = Tool.require("pebble", "pebble").toString();
-    names =
+    dnsServer =
         ServerProcess.start(
             "name server",
             List.of(
@@ -75,13 +75,13 @@ final class Pebble implements AutoCloseable {
             home,
             Map.of("PEBBLE_VA_NOSLEEP", "1"),
             line -> line.contains("directory available"));
-    names.awaitReady();
+    dnsServer.awaitReady();
     server.awaitReady();
     root = home.resolve("root.crt");
     var request = HttpRequest.newBuilder(URI.create("https://" + management + "/roots/0")).build();
     try (var http =
         HttpClient.newBuilder()
-            .sslContext(new ClientTls(own.authority(), null, null).context())
+            .sslContext(new ClientTls(certificates.authority(), null, null).context())
             .build()) {
       await()
           .ignoreExceptionsInstanceOf(IOException.class)
@@ -94,7 +94,7 @@ final class Pebble implements AutoCloseable {
   List<String> settings() {
     return List.of(
         "acme.directory=https://127.0.0.1:" + port + "/dir",
-        "acme.ca=" + own.authority(),
+        "acme.ca=" + certificates.authority(),
         "acme.bind=127.0.0.1:" + challengePort);
   }
 
@@ -104,7 +104,7 @@ final class Pebble implements AutoCloseable {
   }
 
   AcmeProxy proxy() throws IOException {
-    return new AcmeProxy(own, port);
+    return new AcmeProxy(certificates, port);
   }
 
   long issued() {
@@ -131,6 +131,6 @@ final class Pebble implements AutoCloseable {
   @Override
   public void close() {
     server.close();
-    names.close();
+    dnsServer.close();
   }
 }

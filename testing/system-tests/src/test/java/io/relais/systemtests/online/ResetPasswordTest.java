@@ -38,7 +38,7 @@ class ResetPasswordTest {
   }
 
   @Test
-  void one_running_node_resets_it_for_the_cluster_and_a_late_request_undoes_nothing() {
+  void a_reset_on_one_running_node_applies_to_the_cluster_and_a_stale_reset_is_refused() {
     try (var cluster = new LoopbackCluster(folder)) {
       Api old = cluster.api("n1");
       await()
@@ -68,7 +68,7 @@ class ResetPasswordTest {
   }
 
   @Test
-  void a_stopped_node_takes_it_at_its_start_and_the_role_stays() {
+  void a_stopped_node_applies_the_reset_at_startup_and_the_account_keeps_its_role() {
     String[] settings = {"store=disk", "data=" + folder};
     try (var relais = EmbeddedRelais.start(settings)) {
       Api.ready(relais)
@@ -107,7 +107,7 @@ class ResetPasswordTest {
   }
 
   @Test
-  void another_folder_is_refused() {
+  void a_folder_without_relais_data_is_refused() {
     Tool.Outcome outcome = run(folder);
 
     assertThat(outcome.exitCode()).isOne();

@@ -110,7 +110,7 @@ class ArchiveTest {
   }
 
   @Test
-  void the_slim_archive_serves_and_says_what_it_lacks() throws IOException {
+  void the_slim_archive_serves_clients_and_reports_missing_modules() throws IOException {
     unpack(Packages.built("--slim"), "slim");
     int port = ServerProcess.freePort();
     String api = "127.0.0.1:" + ServerProcess.freePort();
@@ -264,7 +264,7 @@ class ArchiveTest {
   }
 
   @Test
-  void the_broken_archive_of_the_testkit_tells_its_version_but_does_not_start() {
+  void the_broken_archive_of_the_testkit_prints_its_version_but_does_not_start() {
     unpack(Packages.brokenArchive(), "broken");
 
     assertThat(sh("./broken --version")).startsWith("relais 9.9.9-broken");

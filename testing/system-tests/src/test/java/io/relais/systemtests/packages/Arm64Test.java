@@ -39,7 +39,7 @@ class Arm64Test {
   }
 
   @Test
-  void the_debian_package_has_the_program_of_the_image_and_names_the_glibc_that_it_needs() {
+  void the_debian_package_has_the_same_program_as_the_image_and_declares_its_glibc_version() {
     String needed =
         sh(
             "find deb -name '*.so' -exec readelf -V {} + | grep -o 'GLIBC_2[.0-9]*' | sort -V | tail -1");
@@ -50,7 +50,7 @@ class Arm64Test {
   }
 
   @Test
-  void the_image_names_its_processor_and_its_tools_run() {
+  void the_image_declares_its_architecture_and_its_tools_run() {
     JsonNode config = json(json("manifest.json").at("/0/Config").asString());
 
     assertThat(config.get("architecture").asString()).isEqualTo("arm64");
@@ -61,7 +61,7 @@ class Arm64Test {
   }
 
   @Test
-  void a_node_starts_keeps_a_retained_message_and_answers_from_its_history() throws IOException {
+  void a_node_starts_keeps_a_retained_message_and_serves_history_queries() throws IOException {
     int port = ServerProcess.freePort();
     String api = "127.0.0.1:" + ServerProcess.freePort();
     Files.writeString(

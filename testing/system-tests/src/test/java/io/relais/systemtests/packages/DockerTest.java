@@ -58,7 +58,7 @@ class DockerTest {
   }
 
   @Test
-  void a_container_serves_and_names_its_commit() throws IOException {
+  void a_container_serves_and_reports_its_commit() throws IOException {
     String password = lastLine(host.run(documented("install", "One container")));
 
     String label =
@@ -72,7 +72,7 @@ class DockerTest {
   }
 
   @Test
-  void the_limits_of_the_jvm_follow_that_of_the_container() {
+  void the_jvm_memory_limits_follow_the_container_memory_limit() {
     assertThat(host.run("docker run --rm --memory 1g " + image + " config show"))
         .containsPattern("JVM heap += 512 ?MiB")
         .containsPattern("JVM direct memory += 128 ?MiB");

@@ -87,8 +87,9 @@ class KubernetesTest {
     assertThat(PLAIN)
         .as("to update it, run this test with -Drelais.write=true")
         .hasContent(manifests);
-    assertThat(checked(manifests).propertyNames()).noneMatch(name -> name.startsWith("Secret"));
-    assertThatThrownBy(() -> checked(manifests.replace("containerPort", "containerPrt")))
+    assertThat(parseAndValidate(manifests).propertyNames())
+        .noneMatch(name -> name.startsWith("Secret"));
+    assertThatThrownBy(() -> parseAndValidate(manifests.replace("containerPort", "containerPrt")))
         .hasMessageContaining("Unrecognized field \"containerPrt\"");
   }
 
@@ -99,7 +100,7 @@ class KubernetesTest {
       before.required("Secret relais-admin"), before.required("Secret relais-cluster")
     };
 
-    JsonNode scaled = checked(chart.render("replicas: 5", secrets));
+    JsonNode scaled = parseAndValidate(chart.render("replicas: 5", secrets));
     JsonNode configured = render(OWN_SECRETS + "config: { log: { level: debug } }");
 
     assertThat(scaled).contains(secrets);
@@ -157,7 +158,7 @@ class KubernetesTest {
   }
 
   @Test
-  void the_usual_values_reach_their_objects_and_change_no_selector() throws IOException {
+  void common_values_are_applied_to_their_objects_and_change_no_selector() throws IOException {
     JsonNode all =
         render(
             """
@@ -220,7 +221,7 @@ class KubernetesTest {
         podLabels: null
         """;
 
-    assertThat(render(without)).isEqualTo(checked(Files.readString(PLAIN)));
+    assertThat(render(without)).isEqualTo(parseAndValidate(Files.readString(PLAIN)));
   }
 
   @ParameterizedTest
@@ -244,12 +245,12 @@ class KubernetesTest {
   }
 
   private JsonNode render(String values) throws IOException {
-    return checked(chart.render(values));
+    return parseAndValidate(chart.render(values));
   }
 
   /// Validates each object against the Kubernetes API model, and returns the objects keyed by kind
   /// and name.
-  static JsonNode checked(String manifests) throws IOException {
+  static JsonNode parseAndValidate(String manifests) throws IOException {
     ObjectNode all = YAML.createObjectNode();
     for (JsonNode object :
         YAML.readerFor(JsonNode.class).<JsonNode>readValues(manifests).readAll()) {
@@ -275,7 +276,7 @@ class KubernetesTest {
   }
 
   @Test
-  void the_alerts_fire_with_the_labels_that_the_operator_gives() throws IOException {
+  void the_alerts_fire_with_the_labels_that_the_prometheus_operator_assigns() throws IOException {
     JsonNode all = render("{}");
     String labels =
         "job=\"mqtt-admin\",namespace=\"iot\",container=\"%s\""

@@ -34,7 +34,7 @@ class MemoryTest {
     "65536, 4:memory:/a/b, memory/memory.limit_in_bytes,     1073741824,          512,  128",
     "65536, 4:memory:/a/b, memory/a/b/memory.limit_in_bytes, 536870912,           256,  64"
   })
-  void they_follow_the_machine_or_the_lowest_limit_of_a_control_group(
+  void jvm_limits_follow_the_machine_memory_or_the_lowest_cgroup_limit(
       int mebibytes, String group, String file, String limit, int heap, int direct)
       throws IOException {
     write("proc/meminfo", "MemTotal:   " + mebibytes * 1024 + " kB\nMemFree: 1 kB");
@@ -57,7 +57,7 @@ class MemoryTest {
     "-Xmx4g -XX:ParallelGCThreads=0, false",
     "-Xmx1.5g, false"
   })
-  void a_large_heap_gets_G1_unless_the_user_chooses(String options, boolean getsG1) {
+  void a_large_heap_gets_G1_unless_the_user_chooses_a_collector(String options, boolean getsG1) {
     List<String> command = new ArrayList<>(List.of(options.split(" ")));
     command.addFirst(Commands.inRepository("dist/packaging/collector").toString());
 
@@ -66,7 +66,8 @@ class MemoryTest {
 
   @ParameterizedTest
   @CsvSource({"-Xms64m, true", "-XX:MaxHeapFreeRatio=20, false", "-Xmaxf0.2, false"})
-  void the_free_ratios_for_G1_never_contradict_those_of_the_user(String option, boolean areSet) {
+  void the_heap_free_ratios_for_G1_never_contradict_the_user_options(
+      String option, boolean areSet) {
     String collector = Commands.inRepository("dist/packaging/collector").toString();
 
     String options = Commands.run(collector, "-Xmx4g", option);
@@ -76,13 +77,13 @@ class MemoryTest {
   }
 
   @Test
-  void other_systems_keep_the_fixed_ones() {
+  void systems_without_proc_meminfo_keep_the_fixed_limits() {
     assertThat(options()).isEmpty();
   }
 
   @Test
   @Tag("faults")
-  void a_node_with_the_smallest_heap_opens_more_subscriptions_than_it_would_accept() {
+  void a_node_with_the_smallest_heap_loads_more_stored_subscriptions_than_it_would_accept() {
     // The 150 subscriptions count as 36 MB in total, which exceeds two fifths of the smaller heap
     // (26 MB).
     String topic = "x".repeat(60_000);

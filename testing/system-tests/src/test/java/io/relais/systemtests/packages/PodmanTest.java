@@ -96,7 +96,7 @@ class PodmanTest {
         "{ replicas: 1, memory: 1Gi, image: { repository: relais, pullPolicy: Never } }";
     JsonNode all;
     try (var chart = new Chart(folder)) {
-      all = KubernetesTest.checked(chart.render(values));
+      all = KubernetesTest.parseAndValidate(chart.render(values));
     }
     String password =
         new String(

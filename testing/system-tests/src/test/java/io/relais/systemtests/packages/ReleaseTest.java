@@ -27,7 +27,7 @@ class ReleaseTest {
   }
 
   @Test
-  void a_clone_and_its_export_know_their_commit_and_a_copy_needs_none() {
+  void the_commit_is_found_in_a_clone_and_an_export_and_is_empty_in_a_plain_copy() {
     sh("cd \"$ROOT\"; cp --parents .gitattributes dist/packaging/commit \"$HOME\"");
     assertThat(sh("dist/packaging/commit")).isEmpty();
 
@@ -40,7 +40,8 @@ class ReleaseTest {
   }
 
   @Test
-  void the_chart_names_version_and_commit_and_the_checksums_find_damage() throws IOException {
+  void the_chart_states_version_and_commit_and_the_checksums_detect_corruption()
+      throws IOException {
     Path sums = Packages.built("--chart --archive --checksums");
     sh("cp '%s' '%s'/relais-%s-chart.tgz .".formatted(sums, sums.getParent(), Packages.version()));
     String check = documented("install", "Packages");

@@ -115,7 +115,7 @@ class ExamplesTest {
   }
 
   @Test
-  void the_tests_have_run_beside_netty_4_1() throws IOException {
+  void the_junit_example_passes_with_netty_4_1_on_the_class_path() throws IOException {
     String report =
         Files.readString(
             examples.resolve("junit/target/surefire-reports/TEST-com.example.ThermostatTest.xml"));
@@ -192,7 +192,7 @@ class ExamplesTest {
   }
 
   @Test
-  void they_run_on_java_21() {
+  void the_examples_run_on_java_21() {
     Assumptions.assumeTrue(
         System.getenv("JAVA_21_HOME") != null, "put micromamba on the PATH, or set JAVA_21_HOME");
 
@@ -212,7 +212,7 @@ class ExamplesTest {
   }
 
   @Test
-  void the_program_from_moquette_runs_on_the_module_path_as_a_cluster_with_the_dashboard(
+  void the_moquette_migration_example_runs_on_the_module_path_as_a_cluster_with_the_dashboard(
       @TempDir Path folder) throws IOException {
     String page = Files.readString(Commands.inRepository("docs/moquette-and-hivemq.md"));
     assertThat(examples.resolve("moved/src/main/java/com/example/Moved.java"))

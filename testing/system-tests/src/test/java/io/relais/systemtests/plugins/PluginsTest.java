@@ -52,7 +52,7 @@ class PluginsTest {
         .orElseThrow();
   }
 
-  private static ReasonCode answerTo(MqttSocket client, String topic, String payload) {
+  private static ReasonCode pubackReason(MqttSocket client, String topic, String payload) {
     return client
         .sendPublish(topic, payload, 1, client.nextPacketId())
         .expect(Packet.Puback.class)
@@ -60,7 +60,8 @@ class PluginsTest {
   }
 
   @Test
-  void its_source_and_its_sink_are_set_like_built_in_ones(@TempDir Path folder) throws IOException {
+  void a_plugin_source_and_sink_are_configured_like_built_in_ones(@TempDir Path folder)
+      throws IOException {
     Path file = folder.resolve("lines.txt");
     try (EmbeddedRelais relais = start();
         Api api = Api.ready(relais)) {
@@ -106,7 +107,8 @@ class PluginsTest {
   }
 
   @Test
-  void its_users_log_in_and_explain_shows_its_policy_beside_the_rules() throws IOException {
+  void a_plugin_authenticates_users_and_explain_shows_its_policy_next_to_the_rules()
+      throws IOException {
     try (EmbeddedRelais relais =
             start("authentication.mirror={}", "authorization.fence.topic=closed");
         Api api = Api.ready(relais)) {
@@ -122,7 +124,7 @@ class PluginsTest {
                   .expect(Packet.Connack.class)
                   .reason())
           .isEqualTo(ReasonCode.BAD_USER_NAME_OR_PASSWORD);
-      assertThat(answerTo(client, "closed", "x")).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+      assertThat(pubackReason(client, "closed", "x")).isEqualTo(ReasonCode.NOT_AUTHORIZED);
       Api.Answer explained =
           api.post("/api/v1/explain/publish", json("{'topic': 'closed'}")).is(200);
       assertThat(explained.text("outcome")).isEqualTo("denied");
@@ -132,7 +134,7 @@ class PluginsTest {
   }
 
   @Test
-  void it_sees_only_the_published_classes_and_its_failures_are_counted_and_named()
+  void a_plugin_sees_only_the_published_classes_and_its_failures_are_counted_and_reported()
       throws IOException {
     try (EmbeddedRelais relais = start("interceptors.moody={}", "limits.plugin-timeout=3s");
         Api api = Api.ready(relais)) {
@@ -177,7 +179,7 @@ class PluginsTest {
   }
 
   @Test
-  void a_bad_folder_or_jar_is_named(@TempDir Path folder) throws IOException {
+  void a_bad_folder_or_jar_is_named_in_the_error(@TempDir Path folder) throws IOException {
     Path jar = PluginJar.odd("1.0").resolve("odd.jar");
     Path twice = Files.createDirectory(folder.resolve("twice"));
     Files.copy(jar, twice.resolve("a.jar"));
@@ -224,7 +226,7 @@ class PluginsTest {
   }
 
   @Test
-  void it_gets_the_broker_at_the_start() throws IOException {
+  void a_plugin_receives_the_broker_at_startup() throws IOException {
     try (EmbeddedRelais relais = start()) {
       MqttSocket client = relais.clients().connected(MQTT_5).subscribe("odd/pong", 0);
 
@@ -233,8 +235,8 @@ class PluginsTest {
   }
 
   @Test
-  void a_check_opens_it_and_it_finds_its_jdbc_driver_after_others_have_looked(@TempDir Path folder)
-      throws Exception {
+  void a_config_check_opens_a_plugin_which_finds_its_jdbc_driver_after_driver_manager_was_used(
+      @TempDir Path folder) throws Exception {
     Path pluginFolder = Files.createDirectory(folder.resolve("odd"));
     Files.copy(PluginJar.odd("1.0").resolve("odd.jar"), pluginFolder.resolve("odd.jar"));
     String url = "jdbc:postgresql://127.0.0.1/a";

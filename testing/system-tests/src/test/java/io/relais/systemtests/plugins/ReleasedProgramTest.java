@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("compatibility")
 class ReleasedProgramTest {
   @Test
-  void it_compiles_and_runs_and_its_policy_outlasts_a_change_of_the_rules(@TempDir Path folder)
-      throws IOException {
+  void the_program_compiles_and_runs_and_its_policy_survives_a_change_of_the_rules(
+      @TempDir Path folder) throws IOException {
     Path classes = PluginJar.compile("Released", folder);
     List<String> command =
         List.of(

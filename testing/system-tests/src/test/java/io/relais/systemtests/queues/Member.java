@@ -39,7 +39,8 @@ final class Member {
   private final boolean persistent;
   private final String filter;
   private final Deliveries deliveries;
-  private final Set<Integer> open = new HashSet<>(); // QoS 2 packet IDs between PUBLISH and PUBREL
+  // QoS 2 packet IDs between PUBLISH and PUBREL
+  private final Set<Integer> awaitingPubrel = new HashSet<>();
   private @Nullable Connection connection;
 
   Member(String id, boolean persistent, String filter, Deliveries deliveries) {
@@ -55,7 +56,7 @@ final class Member {
     Connection before = connection;
     Connection fresh = new Connection(broker);
     var options = new Connecting(VERSION, id);
-    Packet answer = fresh.ask((persistent ? options.persistent() : options).packet());
+    Packet answer = fresh.request((persistent ? options.persistent() : options).packet());
     if (!(answer instanceof Packet.Connack connack) || connack.reason() != ReasonCode.SUCCESS) {
       throw new AssertionError(id + " is not let in: " + answer);
     }
@@ -63,7 +64,7 @@ final class Member {
       before.awaitEnd();
     }
     if (!connack.sessionPresent()) {
-      open.clear();
+      awaitingPubrel.clear();
     }
     connection = fresh;
     fresh.begin();
@@ -72,7 +73,9 @@ final class Member {
 
   Member subscribe(int qos) {
     Packet.Subscription subscription = new Packet.Subscription(filter, qos, false, false, 0);
-    Packet answer = now().ask(new Packet.Subscribe(1, Properties.NONE, List.of(subscription)));
+    Packet answer =
+        currentConnection()
+            .request(new Packet.Subscribe(1, Properties.NONE, List.of(subscription)));
     if (!(answer instanceof Packet.Suback suback) || suback.reasons().getFirst().isError()) {
       throw new AssertionError(id + " is not subscribed: " + answer);
     }
@@ -80,7 +83,8 @@ final class Member {
   }
 
   void unsubscribe() {
-    Packet answer = now().ask(new Packet.Unsubscribe(1, Properties.NONE, List.of(filter)));
+    Packet answer =
+        currentConnection().request(new Packet.Unsubscribe(1, Properties.NONE, List.of(filter)));
     if (!(answer instanceof Packet.Unsuback)) {
       throw new AssertionError(id + " is not unsubscribed: " + answer);
     }
@@ -88,26 +92,26 @@ final class Member {
 
   /// Drops the connection abruptly, as a network failure would.
   void cut() {
-    now().close(true);
-    now().awaitEnd();
+    currentConnection().close(true);
+    currentConnection().awaitEnd();
     connection = null;
   }
 
   /// Disconnects and ends the session.
   void endSession() {
     Properties now = Properties.builder().add(Property.SESSION_EXPIRY_INTERVAL, 0L).build();
-    now().send(new Packet.Disconnect(ReasonCode.SUCCESS, now));
-    now().awaitEnd();
+    currentConnection().send(new Packet.Disconnect(ReasonCode.SUCCESS, now));
+    currentConnection().awaitEnd();
     connection = null;
   }
 
   /// Waits until the connection has closed after the broker has stopped.
   void awaitEnd() {
-    now().awaitEnd();
+    currentConnection().awaitEnd();
     connection = null;
   }
 
-  private Connection now() {
+  private Connection currentConnection() {
     if (connection == null) {
       throw new IllegalStateException(id + " is not connected");
     }
@@ -117,10 +121,10 @@ final class Member {
   /// One network connection of this member.
   final class Connection {
     private final Link link;
-    private final BlockingQueue<Packet> answers = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Packet> responses = new LinkedBlockingQueue<>();
     private final BlockingQueue<Packet> early = new LinkedBlockingQueue<>();
     private final Thread reader;
-    private boolean begun;
+    private boolean started;
     private volatile boolean isOpen = true;
 
     Connection(BrokerUnderTest broker) {
@@ -135,7 +139,7 @@ final class Member {
     /// Starts handling incoming packets. Called once the session's previous connection has
     /// processed all of its packets.
     synchronized void begin() {
-      begun = true;
+      started = true;
       for (Packet packet; (packet = early.poll()) != null; ) {
         handle(packet);
       }
@@ -148,15 +152,15 @@ final class Member {
         }
       } catch (IOException e) { // either side closed the connection
         isOpen = false;
-        answers.add(END);
+        responses.add(END);
       }
     }
 
     private synchronized void take(Packet packet) {
       switch (packet) {
-        case Packet.Connack _, Packet.Suback _, Packet.Unsuback _ -> answers.add(packet);
+        case Packet.Connack _, Packet.Suback _, Packet.Unsuback _ -> responses.add(packet);
         default -> {
-          if (begun) {
+          if (started) {
             handle(packet);
           } else {
             early.add(packet);
@@ -169,7 +173,7 @@ final class Member {
       switch (packet) {
         case Packet.Publish publish -> {
           int packetId = publish.packetId();
-          if (publish.qos() < 2 || open.add(packetId)) {
+          if (publish.qos() < 2 || awaitingPubrel.add(packetId)) {
             int number = Integer.parseInt(new String(publish.payload(), UTF_8).strip());
             deliveries.add(number, this, publish.qos());
           }
@@ -180,7 +184,7 @@ final class Member {
           }
         }
         case Packet.Pubrel pubrel -> {
-          open.remove(pubrel.packetId());
+          awaitingPubrel.remove(pubrel.packetId());
           send(new Packet.Pubcomp(pubrel.packetId(), ReasonCode.SUCCESS, Properties.NONE));
         }
         default -> {} // the DISCONNECT sent to a connection whose session was taken over
@@ -196,10 +200,10 @@ final class Member {
       }
     }
 
-    private @Nullable Packet ask(Packet packet) {
+    private @Nullable Packet request(Packet packet) {
       send(packet);
       try {
-        return answers.poll(10, TimeUnit.SECONDS);
+        return responses.poll(10, TimeUnit.SECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return null;

@@ -1,9 +1,9 @@
 package io.relais.systemtests.queues;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
-import static io.relais.systemtests.queues.Numbers.answer;
 import static io.relais.systemtests.queues.Numbers.expect;
 import static io.relais.systemtests.queues.Numbers.publish;
+import static io.relais.systemtests.queues.Numbers.subackReason;
 import static io.relais.testkit.MqttSocket.subscription;
 import static io.relais.testkit.MqttSocket.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,7 +44,7 @@ class NamedQueueTest {
 
   @ParameterizedTest
   @CsvSource({"MQTT_3_1_1,false,1", "MQTT_3_1_1,true,1", "MQTT_5,false,2", "MQTT_5,true,1"})
-  void messages_wait_for_a_consumer_and_are_handed_on_if_it_does_not_acknowledge(
+  void messages_wait_for_a_consumer_and_go_to_another_if_it_does_not_acknowledge(
       ProtocolVersion version, boolean persistent, int qos) {
     Clients clients = relais.clients();
     String topic = clients.topic();
@@ -202,10 +202,11 @@ class NamedQueueTest {
   void wrong_subscriptions_are_refused() {
     MqttSocket client = relais.clients().connected(MQTT_5);
 
-    assertThat(answer(client, "$queue/q/t", 0)).isEqualTo(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR);
+    assertThat(subackReason(client, "$queue/q/t", 0))
+        .isEqualTo(ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR);
     for (String filter :
         List.of("$queue/#", "$queue/q", "$queue/+/t", "$queue/q/" + "t".repeat(600))) {
-      assertThat(answer(client, filter, 1)).isEqualTo(ReasonCode.TOPIC_FILTER_INVALID);
+      assertThat(subackReason(client, filter, 1)).isEqualTo(ReasonCode.TOPIC_FILTER_INVALID);
     }
   }
 
@@ -218,8 +219,9 @@ class NamedQueueTest {
       MqttSocket consumer = clients.connected(MQTT_5).subscribe("$queue/own/t", 1);
       MqttSocket other = clients.connected(MQTT_5).publish("t", "0", 1);
       consumer.expectPublish();
-      assertThat(answer(other, "$queue/third/t", 1)).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
-      assertThat(answer(clients.connected(MQTT_5, Connecting::persistent), "$queue/third/t", 1))
+      assertThat(subackReason(other, "$queue/third/t", 1)).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
+      assertThat(
+              subackReason(clients.connected(MQTT_5, Connecting::persistent), "$queue/third/t", 1))
           .isEqualTo(ReasonCode.QUOTA_EXCEEDED);
       assertThat(api.get("/api/v1/queues").is(200).get("items").values())
           .map(

@@ -46,7 +46,7 @@ final class Numbers {
     }
   }
 
-  static ReasonCode answer(MqttSocket client, String filter, int qos) {
+  static ReasonCode subackReason(MqttSocket client, String filter, int qos) {
     return client
         .suback(Properties.NONE, MqttSocket.subscription(filter, qos))
         .reasons()

@@ -95,7 +95,7 @@ class PacketIdTest {
   }
 
   @Test
-  void a_message_that_was_taken_is_answered_as_such_when_it_is_sent_again_and_would_be_refused() {
+  void a_resent_message_that_was_accepted_is_acknowledged_even_if_it_would_now_be_refused() {
     MqttSocket subscriber = clients.connected(MQTT_5).subscribe(topic, 2);
     String id = clients.id();
     MqttSocket publisher = clients.open(MQTT_5);

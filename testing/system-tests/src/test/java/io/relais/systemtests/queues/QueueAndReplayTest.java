@@ -3,9 +3,9 @@ package io.relais.systemtests.queues;
 import static io.relais.protocol.ProtocolVersion.MQTT_3_1_1;
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.api.Api.json;
-import static io.relais.systemtests.queues.Numbers.answer;
 import static io.relais.systemtests.queues.Numbers.expect;
 import static io.relais.systemtests.queues.Numbers.publish;
+import static io.relais.systemtests.queues.Numbers.subackReason;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.broker.access.Rule;
@@ -53,8 +53,8 @@ class QueueAndReplayTest {
       MqttSocket publisher =
           clients.connected(MQTT_5).publish("jobs/secret", "0", 1).publish("jobs/open", "1", 1);
 
-      assertThat(answer(publisher, "$queue/all/#", 1)).isEqualTo(ReasonCode.NOT_AUTHORIZED);
-      assertThat(answer(publisher, "$replay/0/jobs/secret", 1))
+      assertThat(subackReason(publisher, "$queue/all/#", 1)).isEqualTo(ReasonCode.NOT_AUTHORIZED);
+      assertThat(subackReason(publisher, "$replay/0/jobs/secret", 1))
           .isEqualTo(ReasonCode.NOT_AUTHORIZED);
       assertThat(api.get("/api/v1/queues").get("items").size()).isOne();
       expect(clients.connected(MQTT_5).subscribe("$replay/0/old/#", 1), 1, 2);
@@ -105,8 +105,8 @@ class QueueAndReplayTest {
   }
 
   @Test
-  void the_suback_the_explanation_and_the_device_give_the_same_reason() {
-    record Case(String filter, int qos, String why) {}
+  void the_suback_the_explain_endpoint_and_the_device_details_give_the_same_reason() {
+    record Case(String filter, int qos, String reason) {}
     try (var node = EmbeddedRelais.start(QUEUE, STREAM);
         Api api = Api.ready(node)) {
       MqttSocket client = node.clients().connected(MQTT_5, c -> c.id("new"));
@@ -125,11 +125,11 @@ class QueueAndReplayTest {
                 "/api/v1/explain/subscribe",
                 json("{'filter': '%s', 'qos': %d}".formatted(testCase.filter, testCase.qos)));
 
-        assertThat(suback.properties().string(Property.REASON_STRING)).contains(testCase.why);
+        assertThat(suback.properties().string(Property.REASON_STRING)).contains(testCase.reason);
         assertThat(explained.text("outcome")).isEqualTo("denied");
-        assertThat(explained.get("steps").toString()).contains(testCase.why);
+        assertThat(explained.get("steps").toString()).contains(testCase.reason);
         assertThat(api.get("/api/v1/devices/new").get("refusedMessage").toString())
-            .contains("subscription-refused", testCase.filter, testCase.why);
+            .contains("subscription-refused", testCase.filter, testCase.reason);
       }
       assertThat(api.get("/api/v1/queues").get("items").size()).isOne();
     }
@@ -154,7 +154,8 @@ class QueueAndReplayTest {
       MqttSocket client =
           node.clients().connected(MQTT_5).subscribe("$queue/jobs/older", 1).subscribe(JOBS, 1);
 
-      assertThat(answer(client, "$queue/jobs/newer", 1)).isEqualTo(ReasonCode.TOPIC_FILTER_INVALID);
+      assertThat(subackReason(client, "$queue/jobs/newer", 1))
+          .isEqualTo(ReasonCode.TOPIC_FILTER_INVALID);
       assertThat(api.get("/api/v1/queues").get("items").findValuesAsString("filter"))
           .containsExactlyInAnyOrder("older", "jobs/#", "tenant/jobs/#");
       assertThat(api.delete("/api/v1/queues/jobs").is(409).body()).contains("--filter");
@@ -169,7 +170,8 @@ class QueueAndReplayTest {
 
   @Test
   @Tag("faults")
-  void both_continue_after_a_kill_an_export_and_an_import(@TempDir Path folder) throws Exception {
+  void queue_and_replay_continue_after_a_kill_an_export_and_an_import(@TempDir Path folder)
+      throws Exception {
     Path data = folder.resolve("data");
     try (var process = RelaisProcess.start("store=disk", "data=" + data, STREAM);
         var clients = new Clients(process)) {
@@ -211,7 +213,7 @@ class QueueAndReplayTest {
   }
 
   @Test
-  void both_continue_on_another_node() {
+  void queue_and_replay_continue_on_another_node() {
     try (var cluster = new MemoryCluster(1, QUEUE, STREAM)) {
       MqttSocket publisher = cluster.node(0).clients().connected(MQTT_5);
       publish(publisher, "jobs/a", 0, 10, 2);

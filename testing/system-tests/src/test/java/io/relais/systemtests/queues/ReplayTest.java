@@ -2,9 +2,9 @@ package io.relais.systemtests.queues;
 
 import static io.relais.protocol.ProtocolVersion.MQTT_5;
 import static io.relais.systemtests.api.Api.json;
-import static io.relais.systemtests.queues.Numbers.answer;
 import static io.relais.systemtests.queues.Numbers.expect;
 import static io.relais.systemtests.queues.Numbers.publish;
+import static io.relais.systemtests.queues.Numbers.subackReason;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -97,7 +97,7 @@ class ReplayTest {
   }
 
   @Test
-  void messages_end_with_the_retention_and_a_replay_that_missed_them_counts_them() {
+  void messages_are_removed_after_the_retention_and_a_replay_that_missed_them_counts_drops() {
     Clients clients = relais.clients();
     clients
         .connected(MQTT_5, c -> c.id("late").persistent())
@@ -114,7 +114,7 @@ class ReplayTest {
   }
 
   @Test
-  void expired_messages_come_neither_from_a_stream_nor_from_a_queue() {
+  void expired_messages_are_delivered_neither_from_a_stream_nor_from_a_queue() {
     Clients clients = relais.clients();
     clients
         .connected(MQTT_5)
@@ -181,14 +181,16 @@ class ReplayTest {
       client.subscribe("$replay/0s/plant/+/none/" + i, 0);
     }
 
-    assertThat(answer(client, "$replay/0/plant/none", 0)).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
+    assertThat(subackReason(client, "$replay/0/plant/none", 0))
+        .isEqualTo(ReasonCode.QUOTA_EXCEEDED);
     for (String rest : List.of("1h", "1h/#", "1h/+/a", "1h/home/a", "soon/plant/a", "-1/plant/a")) {
-      assertThat(answer(client, "$replay/" + rest, 1)).isEqualTo(ReasonCode.TOPIC_FILTER_INVALID);
+      assertThat(subackReason(client, "$replay/" + rest, 1))
+          .isEqualTo(ReasonCode.TOPIC_FILTER_INVALID);
     }
   }
 
   @Test
-  void streams_stay_within_their_limit_and_end_with_their_configuration() {
+  void streams_stay_within_their_limit_and_are_deleted_with_their_configuration() {
     try (var node = EmbeddedRelais.start("limits.stream-bytes=1KiB");
         Api api = Api.ready(node)) {
       api.send(

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 /// the same data directory.
 @Tag("faults")
 class SharedQueueRestartTest {
-  private static final int EACH_ROUND = 4_000;
+  private static final int MESSAGES_PER_ROUND = 4_000;
   private static final int ROUNDS = 3;
 
   @Test
-  void what_was_acknowledged_comes_to_the_group_over_kills(@TempDir Path data) throws Exception {
+  void acknowledged_messages_reach_the_group_across_kills(@TempDir Path data) throws Exception {
     var deliveries = new Deliveries();
     var next = new AtomicInteger();
     List<Integer> acknowledged = new CopyOnWriteArrayList<>();
@@ -37,7 +37,7 @@ class SharedQueueRestartTest {
       }
       for (int round = 0; round < ROUNDS; round++) {
         var publishing = startPublishing(relais, next, acknowledged);
-        deliveries.await(deliveries.size() + EACH_ROUND);
+        deliveries.await(deliveries.size() + MESSAGES_PER_ROUND);
 
         relais.process().kill();
         publishing.get();

@@ -36,7 +36,7 @@ class SharedQueueTest {
 
   /// Adds a persistent member and disconnects it, so that the group has a queue. Returns the
   /// member's client ID.
-  private String away() {
+  private String addOfflineMember() {
     String id = clients.id();
     MqttSocket member = clients.open(MQTT_5);
     member.connect(id, PERSISTENT);
@@ -44,7 +44,7 @@ class SharedQueueTest {
     return id;
   }
 
-  private MqttSocket back(String id) {
+  private MqttSocket reconnect(String id) {
     MqttSocket member = clients.open(MQTT_5);
     member.connect(id, PERSISTENT);
     return member;
@@ -92,8 +92,8 @@ class SharedQueueTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
-  void what_waits_for_a_group_that_is_away_goes_to_who_comes_first(int qos) {
-    away();
+  void messages_queued_for_an_offline_group_go_to_the_first_member_that_connects(int qos) {
+    addOfflineMember();
 
     publish(0, 600, 2);
 
@@ -103,8 +103,8 @@ class SharedQueueTest {
   }
 
   @Test
-  void a_persistent_member_without_qos_takes_its_part_too() {
-    away();
+  void a_persistent_member_with_qos_0_also_receives_queued_messages() {
+    addOfflineMember();
     publish(0, 600, 1);
 
     MqttSocket newcomer = member(true, 20, 0);
@@ -113,15 +113,15 @@ class SharedQueueTest {
   }
 
   @Test
-  void what_waits_is_read_to_its_end_when_pages_end_by_bytes() {
-    String id = away();
+  void the_whole_queue_is_delivered_when_pages_are_limited_by_bytes() {
+    String id = addOfflineMember();
     MqttSocket publisher = clients.connected(MQTT_5);
     String padding = " ".repeat(5_000);
     for (int i = 0; i < 700; i++) {
       publisher.publish(topic, i + padding, 1);
     }
 
-    MqttSocket reconnected = back(id);
+    MqttSocket reconnected = reconnect(id);
 
     for (int i = 0; i < 700; i++) {
       assertThat(text(reconnected.receive()).strip()).isEqualTo("" + i);
@@ -130,16 +130,16 @@ class SharedQueueTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void what_a_member_that_is_cut_had_comes_to_another_before_what_came_later(boolean persistent) {
+  void unacknowledged_messages_of_a_cut_member_go_to_another_member_in_order(boolean persistent) {
     MqttSocket lazy = member(persistent, 5, 1);
-    String id = away();
+    String id = addOfflineMember();
     publish(0, 20, 1);
     for (int i = 0; i < 5; i++) {
       assertThat(text(lazy.expectPublish())).isEqualTo("" + i);
     }
 
     lazy.cut();
-    MqttSocket reconnected = back(id);
+    MqttSocket reconnected = reconnect(id);
 
     List<String> got = receive(reconnected, 20);
     assertThat(got).containsExactlyInAnyOrderElementsOf(numbers(0, 20));
@@ -150,8 +150,8 @@ class SharedQueueTest {
   }
 
   @Test
-  void what_returns_again_and_again_is_neither_lost_nor_doubled() {
-    away();
+  void repeatedly_requeued_messages_are_neither_lost_nor_duplicated() {
+    addOfflineMember();
     publish(0, 10, 1);
     for (int round = 0; round < 5; round++) {
       boolean persistent = round % 2 == 0;
@@ -172,12 +172,12 @@ class SharedQueueTest {
   }
 
   @Test
-  void what_a_session_had_that_is_taken_over_by_a_clean_start_goes_to_another() {
+  void unacknowledged_messages_go_to_another_member_after_a_takeover_with_clean_start() {
     String id = clients.id();
     MqttSocket lazy = clients.open(MQTT_5);
     lazy.connect(id, PERSISTENT);
     lazy.subscribe(group, 1);
-    String other = away();
+    String other = addOfflineMember();
     publish(0, 5, 1);
     // may arrive via the other member, if that member had not fully disconnected yet
     List<String> unacknowledged = new ArrayList<>();
@@ -188,7 +188,7 @@ class SharedQueueTest {
     clients.open(MQTT_5).connect(id);
 
     assertThat(unacknowledged).containsExactlyInAnyOrderElementsOf(numbers(0, 5));
-    assertThat(receive(back(other), 5)).isEqualTo(unacknowledged);
+    assertThat(receive(reconnect(other), 5)).isEqualTo(unacknowledged);
   }
 
   @ParameterizedTest
@@ -217,34 +217,34 @@ class SharedQueueTest {
   }
 
   @Test
-  void the_oldest_is_dropped_where_the_queue_of_a_group_is_full() {
+  void the_oldest_message_is_dropped_when_the_group_queue_is_full() {
     relais.restart("limits.queue-messages=5");
-    String id = away();
+    String id = addOfflineMember();
 
     publish(0, 8, 1);
 
-    assertThat(receive(back(id), 5)).isEqualTo(numbers(3, 8));
+    assertThat(receive(reconnect(id), 5)).isEqualTo(numbers(3, 8));
   }
 
   @Test
-  void a_full_queue_of_a_group_refuses_where_it_is_told_to() {
+  void a_full_group_queue_rejects_messages_if_configured_to() {
     relais.restart("limits.queue-messages=5", "limits.queue-full=reject");
-    String id = away();
+    String id = addOfflineMember();
     publish(0, 5, 1);
     MqttSocket publisher = clients.connected(MQTT_5);
 
     publisher.sendPublish(topic, "5", 1, 77);
 
     assertThat(publisher.expect(Packet.Puback.class).reason()).isEqualTo(ReasonCode.QUOTA_EXCEEDED);
-    MqttSocket reconnected = back(id);
+    MqttSocket reconnected = reconnect(id);
     assertThat(receive(reconnected, 5)).isEqualTo(numbers(0, 5));
     reconnected.expectSilence();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
-  void what_expired_in_the_queue_of_a_group_is_given_to_nobody(int qos) {
-    away();
+  void messages_that_expired_in_the_group_queue_are_not_delivered(int qos) {
+    addOfflineMember();
     publish(0, 300, 2, Properties.builder().add(Property.MESSAGE_EXPIRY_INTERVAL, 1L).build());
     clients.connected(MQTT_5).expectNothingFor(Duration.ofMillis(1_200));
     publish(300, 301, 2);
@@ -257,8 +257,8 @@ class SharedQueueTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void a_member_gets_retain_and_identifier_as_it_asked(boolean persistent) {
-    away();
+  void a_member_gets_the_retain_flag_and_subscription_identifier_as_requested(boolean persistent) {
+    addOfflineMember();
     MqttSocket publisher = clients.connected(MQTT_5);
     publisher.publishRetained(topic, "x", 1);
     MqttSocket member =
@@ -279,7 +279,7 @@ class SharedQueueTest {
   }
 
   @Test
-  void what_waits_when_the_last_persistent_member_leaves_goes_to_the_others() {
+  void queued_messages_go_to_the_other_members_when_the_last_persistent_member_leaves() {
     MqttSocket persistent = member(true, 1, 1);
     MqttSocket other = member(false, 1, 1);
     publish(0, 10, 1);
@@ -297,7 +297,7 @@ class SharedQueueTest {
   }
 
   @Test
-  void what_waits_is_dropped_when_the_last_of_all_members_leaves() {
+  void queued_messages_are_dropped_when_the_last_member_leaves() {
     MqttSocket persistent = member(true, 1, 1);
     publish(0, 10, 1);
     persistent.expectPublish();
@@ -311,7 +311,7 @@ class SharedQueueTest {
   }
 
   @Test
-  void a_message_of_qos_2_stays_with_its_member_and_comes_again_to_it_alone() {
+  void a_qos_2_message_stays_with_its_member_and_is_redelivered_only_to_that_member() {
     String id = clients.id();
     MqttSocket chosen = clients.open(MQTT_5);
     chosen.connect(id, PERSISTENT);
@@ -328,7 +328,7 @@ class SharedQueueTest {
 
     publish(3, 4, 2);
     assertThat(text(other.receive())).isEqualTo("3");
-    MqttSocket reconnected = back(id);
+    MqttSocket reconnected = reconnect(id);
     for (int i = 0; i < 3; i++) {
       Packet.Publish again = reconnected.receive();
       assertThat(text(again)).isEqualTo("" + i);

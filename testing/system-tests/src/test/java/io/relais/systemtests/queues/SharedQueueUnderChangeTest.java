@@ -49,7 +49,7 @@ class SharedQueueUnderChangeTest {
   }
 
   @Test
-  void each_message_goes_to_one_member_however_they_come_and_go() throws Exception {
+  void each_message_goes_to_one_member_while_members_join_and_leave() throws Exception {
     int count = 10_000;
     long seed = Long.getLong("relais.seed", 1);
     var random = new Random(seed);
@@ -125,7 +125,7 @@ class SharedQueueUnderChangeTest {
   }
 
   @Test
-  void a_group_that_gets_and_loses_its_queue_loses_and_doubles_nothing() throws Exception {
+  void no_message_is_lost_or_duplicated_while_a_group_gains_and_loses_its_queue() throws Exception {
     int count = 6_000;
     try (EmbeddedRelais relais = EmbeddedRelais.start("threads.loops=3");
         Clients clients = new Clients(relais)) {

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// @param command the command line that runs `relais`
 /// @param classPath the class path of the program
 record Build(List<String> command, String classPath) {
-  static Build today() {
+  static Build current() {
     return new Build(RelaisProcess.command(List.of()), RelaisProcess.classPath());
   }
 

@@ -69,7 +69,7 @@ class ChangedDefaultsTest {
   }
 
   @Test
-  void an_upgraded_node_keeps_syncing_at_once() throws IOException {
+  void an_upgraded_node_keeps_the_old_sync_interval() throws IOException {
     new Sample(LAST_WITH_OLD_DEFAULT, Sample.Kind.NODE).unpack(cluster.home());
 
     try (EmbeddedRelais relais = start();

@@ -28,7 +28,7 @@ final class InsideBuild {
     environment.forEach((name, value) -> command.add(name + "=" + value));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("@../jvm.options", "-cp"));
-    command.add(build.classPath() + File.pathSeparator + ownClasses());
+    command.add(build.classPath() + File.pathSeparator + testClasses());
     command.add(InsideBuild.class.getName());
     situations.forEach((situation, arguments) -> command.addAll(List.of(situation, arguments)));
     return Commands.run(command.toArray(String[]::new))
@@ -38,7 +38,7 @@ final class InsideBuild {
         .toList();
   }
 
-  private static Path ownClasses() {
+  private static Path testClasses() {
     try {
       return Path.of(InsideBuild.class.getProtectionDomain().getCodeSource().getLocation().toURI());
     } catch (URISyntaxException e) {

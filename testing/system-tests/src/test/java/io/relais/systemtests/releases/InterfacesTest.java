@@ -48,7 +48,7 @@ class InterfacesTest {
       throws IOException {
     List<Path> releases = releases();
 
-    Interfaces current = Interfaces.of(Build.today(), directory);
+    Interfaces current = Interfaces.of(Build.current(), directory);
 
     List<String> broken = new ArrayList<>();
     for (Path release : releases) {
@@ -65,7 +65,7 @@ class InterfacesTest {
   }
 
   @Test
-  void a_line_that_is_gone_breaks_a_release_and_a_new_one_does_not() {
+  void a_removed_line_breaks_a_release_and_a_new_one_does_not() {
     var release = Interfaces.of(List.of("key old", "key same"));
 
     List<String> broken = release.brokenBy(Interfaces.of(List.of("key new", "key same")));
@@ -74,7 +74,7 @@ class InterfacesTest {
   }
 
   @Test
-  void a_new_requirement_breaks_a_release_only_where_it_had_the_subject() {
+  void a_new_requirement_breaks_a_release_only_if_the_release_had_the_subject() {
     var release = Interfaces.of(List.of("key a", "key a requires x"));
 
     List<String> broken =

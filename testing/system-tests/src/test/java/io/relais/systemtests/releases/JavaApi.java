@@ -48,7 +48,7 @@ record JavaApi(SortedMap<String, byte[]> classes) {
       Pattern.compile("io/relais/(embedded|spi|junit|spring|api)/.+");
   private static final Pattern NAME = Pattern.compile("io/relais/[\\w/$]+");
 
-  static JavaApi today() throws IOException {
+  static JavaApi current() throws IOException {
     return of(classFolders(Commands.inRepository(""), Commands.buildFolder()));
   }
 

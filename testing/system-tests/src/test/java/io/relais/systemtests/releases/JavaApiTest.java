@@ -35,29 +35,29 @@ import org.junit.jupiter.params.provider.MethodSource;
 class JavaApiTest {
   private static final String RELEASES = "io.relais.systemtests.releases.InterfacesTest#releases";
 
-  private final JavaApi today;
+  private final JavaApi current;
 
   JavaApiTest() throws IOException {
-    today = JavaApi.today();
+    current = JavaApi.current();
   }
 
   @ParameterizedTest
   @MethodSource(RELEASES)
-  void nothing_that_a_release_promised_has_changed_but_what_is_withdrawn(Path release)
+  void the_promised_api_of_a_release_is_unchanged_except_for_withdrawn_parts(Path release)
       throws IOException {
     List<String> withdrawn =
         InterfacesTest.withdrawnFrom(release).stream()
             .filter(line -> line.startsWith("java "))
             .toList();
 
-    assertThat(JavaBreaks.between(release, today))
+    assertThat(JavaBreaks.between(release, current))
         .as("Keep the old members beside the new ones; see Releases in CONTRIBUTING.md")
         .containsExactlyInAnyOrderElementsOf(withdrawn);
   }
 
   @Test
   void a_removed_method_and_a_new_abstract_one_are_breaks() throws IOException {
-    var api = new JavaApi(new TreeMap<>(today.classes()));
+    var api = new JavaApi(new TreeMap<>(current.classes()));
 
     change(api, "io/relais/broker/Messages", droppingMethod("untap"));
     change(
@@ -80,7 +80,7 @@ class JavaApiTest {
   @Test
   void a_removed_frozen_member_is_a_break_and_an_unreachable_frozen_type_is_still_compared()
       throws IOException {
-    var api = new JavaApi(new TreeMap<>(today.classes()));
+    var api = new JavaApi(new TreeMap<>(current.classes()));
 
     change(api, "io/relais/server/Relais", droppingMethod("broker"));
     change(api, "io/relais/broker/Messages", droppingMethod("untap"));
@@ -98,9 +98,9 @@ class JavaApiTest {
   /// Simulates a later release that has the additions. The current build plays the part of a build
   /// that has removed them again.
   @Test
-  void additions_join_the_promise_only_in_the_published_packages(@TempDir Path release)
+  void additions_become_promised_api_only_in_the_published_packages(@TempDir Path release)
       throws IOException {
-    var later = new JavaApi(new TreeMap<>(today.classes()));
+    var later = new JavaApi(new TreeMap<>(current.classes()));
     addClass(later, "io/relais/broker/Added");
     addMethod(later, "io/relais/broker/Messages", "io/relais/broker/Added");
     addMethod(later, "io/relais/server/Relais", "java/lang/String");
@@ -109,21 +109,21 @@ class JavaApiTest {
 
     later.recordIn(release);
 
-    assertThat(JavaBreaks.between(release, today))
+    assertThat(JavaBreaks.between(release, current))
         .containsExactlyInAnyOrder(
             "java spi.Added: CLASS_REMOVED", "java embedded.Relais added(): METHOD_REMOVED");
   }
 
   @Test
   void published_types_expose_only_published_and_frozen_types() throws IOException {
-    assertThat(today.exposedInternalTypes(JavaApi.frozen()))
+    assertThat(current.exposedInternalTypes(JavaApi.frozen()))
         .as("Move the type to a published package; see Releases in CONTRIBUTING.md")
         .isEmpty();
   }
 
   @Test
   void a_published_member_that_exposes_an_internal_type_is_found() throws IOException {
-    var api = new JavaApi(new TreeMap<>(today.classes()));
+    var api = new JavaApi(new TreeMap<>(current.classes()));
     addClass(api, "io/relais/broker/Added");
 
     addMethod(api, "io/relais/embedded/Relais", "io/relais/broker/Added");
@@ -194,7 +194,7 @@ class JavaApiTest {
 
   @ParameterizedTest
   @MethodSource(RELEASES)
-  void a_program_of_a_release_compiles_and_prints_what_it_printed_then(
+  void a_program_written_for_a_release_still_compiles_and_prints_the_same_output(
       Path release, @TempDir Path folder) throws IOException {
     String classPath =
         String.join(

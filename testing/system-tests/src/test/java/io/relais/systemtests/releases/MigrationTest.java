@@ -47,11 +47,11 @@ class MigrationTest {
   @Test
   void a_power_cut_loses_nothing_and_the_next_start_finishes() throws IOException {
     int passes = random.nextInt(STEP);
-    for (; interrupted(disk::killAtSync, passes) != null; passes += STEP) {
+    for (; runInterrupted(disk::killAtSync, passes) != null; passes += STEP) {
       FaultyDisk.Remains[] kinds = FaultyDisk.Remains.values();
       disk.cut(kinds[random.nextInt(kinds.length)], random);
 
-      finishes();
+      assertMigrationFinishes();
     }
     assertThat(passes).as("syncs of a migration").isGreaterThan(10);
   }
@@ -60,11 +60,11 @@ class MigrationTest {
   void a_full_disk_loses_nothing_and_the_next_start_finishes() throws IOException {
     int passes = random.nextInt(STEP);
     IntConsumer fill = writes -> disk.failWrites(FaultyDisk.Fault.ENOSPC, writes);
-    for (ServerProcess node; (node = interrupted(fill, passes)) != null; passes += STEP) {
+    for (ServerProcess node; (node = runInterrupted(fill, passes)) != null; passes += STEP) {
       assertThat(node.awaitEnd(TIMEOUT)).isEqualTo(1);
       assertThat(node.output()).contains(disk.watched().toString(), "No space left on device");
 
-      finishes();
+      assertMigrationFinishes();
     }
     assertThat(passes).as("writes of a migration").isGreaterThan(10);
   }
@@ -83,7 +83,7 @@ class MigrationTest {
 
     DataDirectory.delete(data.resolve(deleted));
 
-    finishes();
+    assertMigrationFinishes();
   }
 
   @Test
@@ -111,7 +111,7 @@ class MigrationTest {
   ///
   /// @return the node's process, which has exited, or null if the migration finished before the
   ///   fault
-  private @Nullable ServerProcess interrupted(IntConsumer fault, int passes) throws IOException {
+  private @Nullable ServerProcess runInterrupted(IntConsumer fault, int passes) throws IOException {
     DataDirectory.delete(data);
     SAMPLE.unpack(disk.watched());
     disk.adopt();
@@ -136,7 +136,7 @@ class MigrationTest {
     return RelaisProcess.launch(disk.environment(), "node.id=n1", "store=disk", "data=" + data);
   }
 
-  private void finishes() throws IOException {
+  private void assertMigrationFinishes() throws IOException {
     migrate(data);
 
     assertThat(data.resolve("format")).hasContent("relais store format 5");

@@ -81,17 +81,17 @@ class SampleWriter {
     try (Clients clients = clients()) {
       run("leave.transcript", clients);
       if (routes.contains("/api/v1/streams")) {
-        leaveStreams(sample, clients);
+        writeStreams(sample, clients);
         paths.add(POINTS);
       }
       if (routes.contains("/api/v1/boards")) {
-        paths.addAll(leaveHome(clients));
+        paths.addAll(writeHomeData(clients));
       }
     }
     ObjectNode recorded = Json.MAPPER.createObjectNode().put("key", administer(cluster.api("n1")));
     boolean hasFormat4 = routes.contains(DeclaredData.PATH);
     if (hasFormat4) {
-      paths.addAll(leaveFormat4(sample, recorded));
+      paths.addAll(writeFormat4Data(sample, recorded));
     }
     if (routes.contains(Format5Data.FORMER_MEMBERS)) {
       try (Clients clients = clients()) {
@@ -172,7 +172,7 @@ class SampleWriter {
     Transcript.resource(SampleWriter.class, transcript).run(clients, MQTT_5);
   }
 
-  private void leaveStreams(Sample sample, Clients clients) {
+  private void writeStreams(Sample sample, Clients clients) {
     Api api = cluster.api("n1");
     change(
         api,
@@ -190,7 +190,7 @@ class SampleWriter {
   /// Creates a board, a channel, a republishing rule and a Sparkplug birth message.
   ///
   /// @return the API paths that return this data
-  private List<String> leaveHome(Clients clients) {
+  private List<String> writeHomeData(Clients clients) {
     Api api = cluster.api("n1");
     api.put(
             "/api/v1/boards/Home",
@@ -211,7 +211,7 @@ class SampleWriter {
   ///
   /// @param recorded receives the values that [StoredDataTest] needs to use this data
   /// @return the API paths that return this data
-  private List<String> leaveFormat4(Sample sample, ObjectNode recorded) {
+  private List<String> writeFormat4Data(Sample sample, ObjectNode recorded) {
     Api api = cluster.api("n1");
     recorded.set("declaration", DeclaredData.write(api));
     Stream.of(sample.names())
@@ -241,7 +241,7 @@ class SampleWriter {
             () ->
                 cluster
                     .api("n1")
-                    .whole("/api/v1/tenants")
+                    .getFromAllNodes("/api/v1/tenants")
                     .content()
                     .findValues("connections")
                     .stream()
@@ -300,7 +300,8 @@ class SampleWriter {
 
   private void record(Sample sample, ObjectNode all, List<String> paths) throws IOException {
     ObjectNode responses = all.putObject("paths");
-    paths.forEach(path -> responses.set(path, cluster.api("n1").whole("/api/v1" + path).content()));
+    paths.forEach(
+        path -> responses.set(path, cluster.api("n1").getFromAllNodes("/api/v1" + path).content()));
     Files.writeString(sample.answersFile(), all.toPrettyString() + "\n");
   }
 }

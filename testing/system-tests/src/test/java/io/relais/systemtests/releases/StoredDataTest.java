@@ -29,7 +29,7 @@ class StoredDataTest {
 
   /// Response fields that are not compared, because their values depend on when the request is
   /// made.
-  private static final Set<String> PASSING = Set.of("node", "connected", "upTo");
+  private static final Set<String> VOLATILE_FIELDS = Set.of("node", "connected", "upTo");
 
   @RegisterExtension final ProcessCluster cluster = new ProcessCluster();
   private final Path data = cluster.home().resolve("n1");
@@ -45,7 +45,7 @@ class StoredDataTest {
     Contents.assertSame(data, sample);
     assertThat(Contents.files(data)).as("after a check and an export").isEqualTo(before);
 
-    givesEverythingBack(sample, true);
+    assertAllDataIsIntact(sample, true);
   }
 
   @ParameterizedTest
@@ -56,7 +56,7 @@ class StoredDataTest {
         sample.withPassphrase("store", "restore", sample.backup().toString(), data.toString()));
 
     Contents.assertSame(data, sample);
-    givesEverythingBack(sample, false);
+    assertAllDataIsIntact(sample, false);
   }
 
   @ParameterizedTest
@@ -67,7 +67,7 @@ class StoredDataTest {
     sample.copySecretKey(data);
 
     Contents.assertSame(data, sample);
-    givesEverythingBack(sample, false);
+    assertAllDataIsIntact(sample, false);
   }
 
   @ParameterizedTest
@@ -76,7 +76,7 @@ class StoredDataTest {
   void a_cluster_opens_after_all_nodes_were_killed(Sample sample) throws IOException {
     sample.unpack(cluster.home());
 
-    givesEverythingBack(sample, true);
+    assertAllDataIsIntact(sample, true);
   }
 
   /// All cluster samples use the same ports, so only this class may start them.
@@ -98,7 +98,7 @@ class StoredDataTest {
   /// @param isDirectory whether the data is an unpacked data directory rather than a restore or an
   ///   import; if so, it includes the history, and the nodes run as processes that are killed again
   ///   at the end
-  private void givesEverythingBack(Sample sample, boolean isDirectory) throws IOException {
+  private void assertAllDataIsIntact(Sample sample, boolean isDirectory) throws IOException {
     if (!isDirectory) {
       cluster.embed();
     }
@@ -109,7 +109,7 @@ class StoredDataTest {
       try (Api api = cluster.api(node).as(recorded.get("key").asString())) {
         for (Map.Entry<String, JsonNode> answer : recorded.get("paths").properties()) {
           if (hasHistory || !answer.getKey().startsWith("/history/")) {
-            answersAsRecorded(api, answer.getKey(), answer.getValue());
+            assertResponseAsRecorded(api, answer.getKey(), answer.getValue());
           }
         }
       }
@@ -161,11 +161,12 @@ class StoredDataTest {
     }
   }
 
-  private static void answersAsRecorded(Api api, String path, JsonNode recorded) {
+  private static void assertResponseAsRecorded(Api api, String path, JsonNode recorded) {
     await()
         .pollDelay(Duration.ZERO)
         .atMost(TIMEOUT)
-        .untilAsserted(() -> assertContains(api.whole("/api/v1" + path).content(), recorded, path));
+        .untilAsserted(
+            () -> assertContains(api.getFromAllNodes("/api/v1" + path).content(), recorded, path));
   }
 
   /// Asserts that `now` contains all of the recorded JSON. Objects may have additional fields, and
@@ -173,7 +174,7 @@ class StoredDataTest {
   private static void assertContains(JsonNode now, JsonNode recorded, String where) {
     if (recorded.isObject()) {
       for (Map.Entry<String, JsonNode> field : recorded.properties()) {
-        if (!PASSING.contains(field.getKey())) {
+        if (!VOLATILE_FIELDS.contains(field.getKey())) {
           assertContains(now.path(field.getKey()), field.getValue(), where + " " + field.getKey());
         }
       }

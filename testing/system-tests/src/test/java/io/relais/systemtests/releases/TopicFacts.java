@@ -130,11 +130,11 @@ final class TopicFacts {
       if (message.isEmpty()) {
         return;
       }
-      note(message.get());
+      recordMessage(message.get());
     }
   }
 
-  private void note(Packet.Publish message) {
+  private void recordMessage(Packet.Publish message) {
     if (message.topic().startsWith("$events/alarm/") && !text(message).contains(ProbedNode.ALARM)) {
       return; // a busy machine raises other alarms
     }

@@ -218,7 +218,7 @@ class AnswersTest {
   }
 
   @Test
-  void an_endless_answer_is_cut_off() {
+  void an_endless_response_is_cut_off() {
     server.onExchange(
         "/",
         exchange -> {

@@ -81,8 +81,8 @@ class InfluxSinkTest {
   }
 
   @Test
-  void hostile_names_and_values_stay_what_they_are() throws Exception {
-    List<String> strings = Writing.hostileTexts();
+  void hostile_names_and_values_are_stored_unchanged() throws Exception {
+    List<String> strings = Writing.hostileStrings();
     List<Point> values = new ArrayList<>();
     List<Point> fields = new ArrayList<>();
     List<Point> tags = new ArrayList<>();
@@ -131,7 +131,7 @@ class InfluxSinkTest {
   }
 
   @Test
-  void a_field_that_changes_its_type_does_not_take_other_fields_with_it() throws Exception {
+  void a_field_that_changes_its_type_does_not_cause_other_fields_to_be_lost() throws Exception {
     sink.write("types", point(0, "a", Field.of("t", 1), Field.of("a \"b\"", "on")));
 
     sink.write(
@@ -213,7 +213,7 @@ class InfluxSinkTest {
   }
 
   @Test
-  void the_check_tells_what_is_wrong() throws Exception {
+  void the_connection_test_reports_what_is_wrong() throws Exception {
     influx.query("", "CREATE USER guest WITH PASSWORD 'of-the-guest'");
 
     assertThat(destination(DATABASE, InfluxProcess.USER, InfluxProcess.PASSWORD).test())
@@ -227,7 +227,7 @@ class InfluxSinkTest {
   }
 
   @Test
-  void a_sink_continues_the_integers_of_another_writer_in_its_measurement_and_policy()
+  void a_sink_appends_to_another_writers_integer_field_in_the_configured_measurement_and_policy()
       throws Exception {
     influx.query(
         "",

@@ -28,13 +28,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("servers")
 class PostgresSinkTest {
   private static PostgresProcess postgres;
-  private static Path authority;
+  private static Path caFile;
 
   private final Writing sink = new Writing(destination("public", PostgresProcess.PASSWORD));
 
   @BeforeAll
   static void start(@TempDir Path directory) throws Exception {
-    authority = Certificates.make(directory).authority();
+    caFile = Certificates.make(directory).authority();
     postgres = new PostgresProcess(directory);
   }
 
@@ -135,8 +135,8 @@ class PostgresSinkTest {
   }
 
   @Test
-  void hostile_values_stay_what_they_are() throws Exception {
-    List<String> strings = Writing.hostileTexts();
+  void hostile_values_are_stored_unchanged() throws Exception {
+    List<String> strings = Writing.hostileStrings();
 
     sink.write("texts", strings.stream().map(text -> point(0, text, Field.of("v", text))).toList());
 
@@ -146,7 +146,7 @@ class PostgresSinkTest {
   }
 
   @Test
-  void a_full_table_still_takes_the_fields_that_it_has() throws Exception {
+  void a_table_at_the_column_limit_still_accepts_fields_that_have_a_column() throws Exception {
     sink.write(
         "wide",
         IntStream.range(0, 400)
@@ -173,7 +173,7 @@ class PostgresSinkTest {
   }
 
   @Test
-  void a_table_of_somebody_else_is_left_alone_and_the_points_wait() throws Exception {
+  void a_table_of_another_application_is_left_alone_and_the_points_wait() throws Exception {
     postgres.query("CREATE TABLE orders (n int)");
 
     assertThatThrownBy(() -> sink.write("orders", Writing.numbered("a", 3)))
@@ -213,7 +213,7 @@ class PostgresSinkTest {
   void the_certificate_is_verified(@TempDir Path directory) throws Exception {
     Path other = Certificates.make(directory).authority();
 
-    assertThat(destination("public", PostgresProcess.PASSWORD, "ca=" + authority).test())
+    assertThat(destination("public", PostgresProcess.PASSWORD, "ca=" + caFile).test())
         .contains("lets 'relais' create tables");
     assertThatThrownBy(destination("public", PostgresProcess.PASSWORD, "ca=" + other)::test)
         .hasMessageContaining("PKIX");
@@ -224,7 +224,7 @@ class PostgresSinkTest {
   }
 
   @Test
-  void the_check_tells_what_is_wrong() {
+  void the_connection_test_reports_what_is_wrong() {
     assertThatThrownBy(destination("public", "hunter2")::test)
         .hasMessageContaining("password authentication failed")
         .hasMessageNotContaining("hunter2");
@@ -233,7 +233,7 @@ class PostgresSinkTest {
   }
 
   @Test
-  void numbers_take_the_plain_name_from_an_earlier_text() throws Exception {
+  void numbers_get_the_unsuffixed_column_even_if_a_string_arrived_first() throws Exception {
     sink.write("late", point(0, "a", Field.of("t", "starting")));
     sink.write("late", point(1000, "a", Field.of("t", 21.5)));
 

@@ -41,7 +41,7 @@ final class Writing implements AutoCloseable {
 
   /// Returns all strings of one to three characters from a set of characters that are special in
   /// line protocol, SQL or JSON.
-  static List<String> hostileTexts() {
+  static List<String> hostileStrings() {
     List<String> parts = List.of("", "a", "\\", "\"", "'", ",", "=", " ", "\n", "\0", "?", "😀");
     return parts.stream()
         .flatMap(a -> parts.stream().flatMap(b -> parts.stream().map(c -> a + b + c)))

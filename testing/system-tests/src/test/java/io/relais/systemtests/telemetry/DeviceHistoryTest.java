@@ -44,7 +44,7 @@ class DeviceHistoryTest {
         1);
   }
 
-  private static JsonNode keep(Api api, int device) {
+  private static JsonNode enableHistory(Api api, int device) {
     return api.post("/api/v1/discovery/devices/ha:d" + device + "/history", "").is(200).content();
   }
 
@@ -63,7 +63,7 @@ class DeviceHistoryTest {
       IntStream.range(0, DEVICES)
           .forEach(
               i ->
-                  assertThat(keep(api, i).findValuesAsString("measurement"))
+                  assertThat(enableHistory(api, i).findValuesAsString("measurement"))
                       .containsExactly("d" + i, "d" + i));
       var rule = (ObjectNode) api.get("/api/v1/rules?name=d1").content().at("/items/0/definition");
       rule.putArray("alarms").addObject().put("name", "warm").put("field", "air").put("above", 30);
@@ -93,7 +93,7 @@ class DeviceHistoryTest {
             () ->
                 assertThat(api.get("/api/v1/discovery/devices/ha:d1").body())
                     .contains(base + "/uv"));
-        assertThat(keep(api, 1).findValuesAsString("measurement"))
+        assertThat(enableHistory(api, 1).findValuesAsString("measurement"))
             .containsExactly("d1", "d1", "d1");
       }
 

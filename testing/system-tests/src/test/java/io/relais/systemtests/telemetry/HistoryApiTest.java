@@ -244,7 +244,7 @@ class HistoryApiTest {
   }
 
   @Test
-  void a_new_alarm_knows_the_history_but_not_the_series_of_an_earlier_filter() {
+  void a_new_alarm_checks_the_history_but_ignores_the_series_of_an_earlier_filter() {
     MqttSocket client = client();
     List<String> filters = List.of("fridge/+", "fridge/{id}");
     for (String filter : filters) {

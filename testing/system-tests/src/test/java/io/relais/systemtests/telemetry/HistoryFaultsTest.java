@@ -53,7 +53,7 @@ class HistoryFaultsTest {
     acknowledged.set(next - WINDOW, next);
   }
 
-  private void hasEachPointOnce(String node) {
+  private void assertEachPointStoredOnce(String node) {
     Api api = nodes.api(node);
     soon(
         () -> {
@@ -76,7 +76,7 @@ class HistoryFaultsTest {
   }
 
   @Test
-  void kills_and_power_cuts_neither_lose_nor_double_a_point() throws IOException {
+  void kills_and_power_cuts_neither_lose_nor_duplicate_a_point() throws IOException {
     long seed = Long.getLong("relais.seed", 18);
     System.out.println("seed " + seed);
     var random = new Random(seed);
@@ -87,7 +87,7 @@ class HistoryFaultsTest {
       nodes.startAlone("n", disk.environment(), RULE, data);
       MqttSocket client = nodes.connect("n", "device", options -> options);
       publish(client);
-      hasEachPointOnce("n");
+      assertEachPointStoredOnce("n");
       long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(1_500));
       while (System.nanoTime() < end) {
         publish(client);
@@ -109,7 +109,7 @@ class HistoryFaultsTest {
 
     nodes.startAlone("n", disk.environment(), RULE, data);
     publish(nodes.connect("n", "device", options -> options));
-    hasEachPointOnce("n");
+    assertEachPointStoredOnce("n");
     System.out.println(acknowledged.cardinality() + " points were acknowledged");
   }
 
@@ -119,7 +119,7 @@ class HistoryFaultsTest {
     String data = "data=" + disk.watched().resolve("data");
     nodes.startAlone("n", disk.environment(), RULE, data);
     publish(nodes.connect("n", "device", options -> options));
-    hasEachPointOnce("n");
+    assertEachPointStoredOnce("n");
     // the checkpoint at shutdown deletes the log
     assertThat(nodes.node("n").process().terminate()).isZero();
 
@@ -139,11 +139,11 @@ class HistoryFaultsTest {
     System.out.println(disk.cut(FaultyDisk.Remains.STRICT, new Random(1)));
 
     nodes.startAlone("n", disk.environment(), RULE, data);
-    hasEachPointOnce("n");
+    assertEachPointStoredOnce("n");
   }
 
   @Test
-  void on_a_nearly_full_disk_the_history_waits_and_the_broker_goes_on() throws Exception {
+  void on_a_nearly_full_disk_the_history_pauses_and_the_broker_keeps_running() throws Exception {
     Path disk = Files.createDirectory(nodes.home().resolve("disk"));
     assumeTrue(
         run("mount", "-t", "tmpfs", "-o", "size=256m", "tmpfs", disk.toString()),
@@ -163,7 +163,7 @@ class HistoryFaultsTest {
           });
       Files.delete(filler);
 
-      hasEachPointOnce("n");
+      assertEachPointStoredOnce("n");
     } finally {
       run("umount", "--lazy", disk.toString());
     }
@@ -216,10 +216,15 @@ class HistoryFaultsTest {
 
       String all = "FROM plant ORDER BY time";
       for (String name : names) {
-        hasEachPointOnce(name);
+        assertEachPointStoredOnce(name);
         soon(() -> assertThat(sql(nodes.api(name), all)).isEqualTo(sql(nodes.api(other), all)));
       }
-      assertThat(nodes.api(other).whole("/api/v1/sinks").content().findValuesAsString("name"))
+      assertThat(
+              nodes
+                  .api(other)
+                  .getFromAllNodes("/api/v1/sinks")
+                  .content()
+                  .findValuesAsString("name"))
           .containsExactly("history", "history", "history", "web");
       soon(() -> nodes.api(other).delete("/api/v1/history/measurements/plant").is(204));
       assertThat(nodes.api(leader).get("/api/v1/history/series").get("items")).isEmpty();
@@ -247,6 +252,6 @@ class HistoryFaultsTest {
     nodes.kill("n");
     nodes.startAlone("n", Map.of(), whole);
 
-    hasEachPointOnce("n");
+    assertEachPointStoredOnce("n");
   }
 }

@@ -111,7 +111,7 @@ class HomeHistoryTest {
         "hour(time AT TIME ZONE 'Europe/Paris') = 12",
         "note = '2026-03-01T12:00:00+01:00'"
       })
-  void sql_knows_offsets_and_zones(String condition) {
+  void sql_supports_offsets_and_time_zones(String condition) {
     rule(API, "zones", "{'filter': 'zones', 'timeField': 'at', 'timeZone': 'Europe/Paris'}");
     device.publish(
         "zones",
@@ -139,7 +139,7 @@ class HomeHistoryTest {
   }
 
   @Test
-  void texts_do_not_become_formulas_and_come_back_unchanged() {
+  void exported_strings_do_not_become_formulas_and_are_imported_unchanged() {
     rule(API, "sheet", "{'filter': 'sheet/{name}'}");
     rule(API, "copy", "{'filter': 'copy/{name}'}");
     device.publish("sheet/@a", json("{'=b': '=1+1', 'n': -2}"), 1);
@@ -165,7 +165,7 @@ class HomeHistoryTest {
       2026-01-02,1,5  | the header has 2 columns
       2026-01-02,"1   | not closed
       """)
-  void a_wrong_line_is_named_and_nothing_is_imported(String line, String cause) {
+  void an_invalid_line_is_reported_and_nothing_is_imported(String line, String cause) {
     rule(API, "wrong", "{'filter': 'wrong'}");
 
     assertThat(upload("wrong", "time,n\r\n2026-01-01,1\r\n" + line).is(400).body())
@@ -174,7 +174,7 @@ class HomeHistoryTest {
   }
 
   @Test
-  void alarms_see_a_decimal_comma_and_a_probe_that_only_says_unavailable() {
+  void alarms_handle_a_decimal_comma_and_a_sensor_that_only_reports_unavailable() {
     rule(
         API,
         "fridge",
@@ -209,7 +209,7 @@ class HomeHistoryTest {
   }
 
   @Test
-  void a_file_goes_on_through_the_hour_that_comes_twice() {
+  void an_import_keeps_its_order_through_the_repeated_hour_at_the_end_of_summer_time() {
     rule(API, "autumn", "{'filter': 'autumn'}");
 
     upload(
@@ -239,7 +239,8 @@ class HomeHistoryTest {
   @ParameterizedTest
   @ValueSource(strings = {"csv", "parquet"})
   @Tag("tools")
-  void whatever_is_exported_is_imported_as_it_was_and_only_once(String format) throws IOException {
+  void exported_data_is_imported_unchanged_and_without_duplicates(String format)
+      throws IOException {
     List<String> pieces =
         List.of(
             "", " ", "x", ";", "=1+1", "'", "\"", ",", "21", "007", "1.250", "9,5", "true", "none",
@@ -375,7 +376,7 @@ class HomeHistoryTest {
   }
 
   @Test
-  void rules_that_would_answer_each_other_publish_once_and_raise_an_alarm() {
+  void rules_that_would_trigger_each_other_publish_once_and_raise_an_alarm() {
     IntStream.range(0, 8)
         .forEach(
             i ->

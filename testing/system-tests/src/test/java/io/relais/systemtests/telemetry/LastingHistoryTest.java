@@ -77,7 +77,8 @@ class LastingHistoryTest {
 
   @Test
   @Tag("faults")
-  void an_operator_is_warned_of_a_shorter_retention_and_corrects_the_past() throws IOException {
+  void an_operator_is_warned_of_a_shorter_retention_and_can_correct_past_points()
+      throws IOException {
     try (EmbeddedRelais relais = start();
         Api api = Api.ready(relais, Api.PASSWORD)) {
       rule(api, "meter", "{'filter': 'meter', 'retentionSeconds': 3000000000}");
@@ -189,7 +190,7 @@ class LastingHistoryTest {
 
   @Test
   @Tag("faults")
-  void points_that_the_disk_has_lost_from_the_log_are_reported_at_the_start() throws IOException {
+  void points_lost_from_a_damaged_log_are_reported_at_startup() throws IOException {
     Path file = data.resolve("history/history.duckdb");
     Path log = data.resolve("history/history.duckdb.wal");
     byte[] fileBytes;

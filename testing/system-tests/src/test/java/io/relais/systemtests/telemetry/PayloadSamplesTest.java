@@ -83,7 +83,7 @@ class PayloadSamplesTest {
 
   @ParameterizedTest
   @MethodSource("samples")
-  void a_sample_is_stored_right_by_its_own_rule_and_by_the_proposed_one(JsonNode sample) {
+  void a_sample_is_stored_correctly_by_its_own_rule_and_by_the_proposed_rule(JsonNode sample) {
     List<Map<String, String>> messages =
         Stream.concat(Stream.of(sample), sample.path("more").valueStream())
             .map(entry -> message(sample, entry))
@@ -132,8 +132,8 @@ class PayloadSamplesTest {
     List<ObjectNode> rows = rows(rule);
     boolean isRefused = rows.isEmpty() && state.get("failed").asInt() > 0;
     assertThat(
-            fit(rows, expected)
-                || (sample.has("or_rows") && fit(rows, sample.get("or_rows")))
+            matches(rows, expected)
+                || (sample.has("or_rows") && matches(rows, sample.get("or_rows")))
                 || (isRefused && sample.has("or_refused")))
         .withFailMessage(
             "%s: expected %s, but found %s with %s", sample.get("name"), expected, rows, state)
@@ -157,7 +157,7 @@ class PayloadSamplesTest {
     return rows;
   }
 
-  private static boolean fit(List<ObjectNode> rows, JsonNode expected) {
+  private static boolean matches(List<ObjectNode> rows, JsonNode expected) {
     return rows.size() == expected.size()
         && expected
             .valueStream()

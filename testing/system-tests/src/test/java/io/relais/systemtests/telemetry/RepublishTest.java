@@ -72,7 +72,7 @@ class RepublishTest {
   }
 
   @Test
-  void a_condition_chooses_and_a_field_stays_within_its_level() {
+  void a_condition_filters_messages_and_a_field_value_stays_within_its_topic_level() {
     republish(
         "hot",
         "'condition': 't > 30', 'republish': {'topic': 'out/hot/{room}', 'payload': '$levels.device & (t * 2)'}");
@@ -120,7 +120,7 @@ class RepublishTest {
   }
 
   @Test
-  void the_message_of_an_old_client_gets_an_expiry() {
+  void a_republished_message_of_an_mqtt_3_client_gets_an_expiry() {
     rule(
         API,
         "brief",
@@ -136,7 +136,7 @@ class RepublishTest {
   }
 
   @Test
-  void a_payload_that_does_not_fit_the_schema_is_kept_back_with_the_cause() {
+  void a_payload_that_violates_the_schema_is_not_republished_and_the_cause_is_reported() {
     republish(
         "valid",
         "'schema': {'type': 'object', 'properties': {'t': {'maximum': 50}}}, 'republish': {'topic': 'out/valid'}");
@@ -149,7 +149,7 @@ class RepublishTest {
   }
 
   @Test
-  void loops_end() {
+  void republishing_loops_are_stopped() {
     rule(API, "ping", "{'filter': 'ping', 'to': [], 'republish': {'topic': 'pong'}}");
     rule(API, "pong", "{'filter': 'pong', 'to': [], 'republish': {'topic': 'ping'}}");
     rule(API, "self", "{'filter': 'self/#', 'to': [], 'republish': {'topic': '{topic}/again'}}");
@@ -164,7 +164,7 @@ class RepublishTest {
   }
 
   @Test
-  void an_endless_expression_costs_only_its_message() {
+  void an_endless_expression_fails_only_its_own_message() {
     republish(
         "endless",
         "'republish': {'topic': 'out/endless', 'payload': '($f := function($n) { $n = 0 ? 7 : $f($n - 1) }; $f(value))'}");

@@ -44,7 +44,7 @@ class RuleFaultsTest {
   @RegisterExtension private final ProcessCluster nodes = new ProcessCluster();
 
   @Test
-  void killed_leaders_neither_lose_nor_double_a_message_nor_forget_a_birth() {
+  void killed_leaders_neither_lose_nor_duplicate_a_message_nor_forget_a_sparkplug_birth() {
     nodes.create(ALL);
     // The expression is slow, so that the leader is killed while it is still processing its
     // backlog.
@@ -103,8 +103,8 @@ class RuleFaultsTest {
   }
 
   @Test
-  void a_backlog_is_read_with_the_birth_of_its_time_after_a_restart(@TempDir Path data)
-      throws IOException {
+  void after_a_restart_a_backlog_is_decoded_with_the_birth_that_applied_to_each_message(
+      @TempDir Path data) throws IOException {
     try (var service = new Service()) {
       String rule = "telemetry.rules.edge.";
       String[] settings = {

@@ -90,7 +90,7 @@ class TenantFeaturesTest {
   }
 
   @Test
-  void queues_with_the_same_name_keep_and_lose_only_the_jobs_of_their_tenant() {
+  void queues_with_the_same_name_store_and_delete_only_the_jobs_of_their_tenant() {
     for (MqttSocket tenant : List.of(acme, globex)) {
       tenant.subscribe("$queue/workers/work", 1).unsubscribe("$queue/workers/work");
     }
@@ -172,7 +172,7 @@ class TenantFeaturesTest {
   }
 
   @Test
-  void deleting_the_data_of_a_tenant_leaves_that_of_its_neighbour() {
+  void deleting_the_data_of_a_tenant_leaves_its_neighbours_data_intact() {
     for (int listener : List.of(ACME, GLOBEX)) {
       connect(listener, "kept", Connecting::persistent)
           .publishRetained("kept", "1", 1)

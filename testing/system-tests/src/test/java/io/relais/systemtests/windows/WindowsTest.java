@@ -68,7 +68,7 @@ class WindowsTest {
   }
 
   @Test
-  void a_locked_data_directory_names_the_process_that_uses_it() {
+  void the_error_for_a_locked_data_directory_names_the_process_that_uses_it() {
     try (RelaisProcess first = RelaisProcess.start("store=disk", "data=" + folder)) {
       assertThatThrownBy(() -> DataDirectory.open(windows.wrap(folder), new RocksEngine()).close())
           .hasMessageContaining("is in use by process " + first.process().pid());

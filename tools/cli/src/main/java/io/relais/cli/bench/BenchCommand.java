@@ -301,35 +301,35 @@ public final class BenchCommand implements Callable<Integer> {
   private Plan plan() throws IOException {
     Scenario selected = Scenario.of(scenario);
     if (selected == null) {
-      throw wrong(
+      throw usageError(
           "Unknown scenario '%s'. Use one of %s."
               .formatted(scenario, String.join(", ", Scenario.labels())));
     }
     int participants = participants(selected);
     int publishing = publishers(selected, participants);
     int subscribing = subscribers(selected, participants);
-    int visiting = selected.paysForConnections() ? participants : 0;
+    int visiting = selected.measuresConnections() ? participants : 0;
     int level = qos != null ? qos : selected == Scenario.OFFLINE ? 1 : 0;
-    within("The QoS (-q)", level, 0, 2);
+    requireRange("The QoS (-q)", level, 0, 2);
     if (selected == Scenario.OFFLINE && level == 0) {
-      throw wrong(
+      throw usageError(
           "Clients receive QoS 0 messages only while connected. For offline, use -q 1 or -q 2.");
     }
-    within("The size (-s)", size, Stamp.BYTES, SIZE_MAX);
+    requireRange("The size (-s)", size, Stamp.BYTES, SIZE_MAX);
     long perSecond = rate != null ? rate : visiting > 0 ? CONNECTIONS_RATE : MESSAGES_RATE;
-    within("The rate (--rate)", perSecond, 1, RATE_MAX);
-    within("The connection rate (--connect-rate)", connectRate, 1, 100_000);
-    within("The in-flight window (-M)", maxInFlight, 1, 65_535);
-    within("The number of threads (--loops)", loops, 1, 64);
-    Duration measured = length("--duration", duration, Duration.ofMillis(100));
-    Duration before = length("--warm-up", warmUp, Duration.ZERO);
+    requireRange("The rate (--rate)", perSecond, 1, RATE_MAX);
+    requireRange("The connection rate (--connect-rate)", connectRate, 1, 100_000);
+    requireRange("The in-flight window (-M)", maxInFlight, 1, 65_535);
+    requireRange("The number of threads (--loops)", loops, 1, 64);
+    Duration measured = parseDuration("--duration", duration, Duration.ofMillis(100));
+    Duration before = parseDuration("--warm-up", warmUp, Duration.ZERO);
     if ((long) publishing * subscribing > FLOWS_MAX && !selected.paired()) {
-      throw wrong(
+      throw usageError(
           "%d publishers and %d subscribers make more than the %d pairs that bench can track."
               .formatted(publishing, subscribing, FLOWS_MAX));
     }
     if (Topics.problemWithName(topic + "/0/0") != null || topic.length() > 1_000) {
-      throw wrong(
+      throw usageError(
           "The topic prefix (-t) '%s' is not valid. Use up to 1000 characters, without + and #."
               .formatted(topic));
     }
@@ -337,9 +337,10 @@ public final class BenchCommand implements Callable<Integer> {
     checkIdentity(selected, protocol);
     boolean secure = tls || cafile != null || (port != null && port == 8883);
     int at = port != null ? port : webSocket ? (secure ? 8084 : 8083) : secure ? 8883 : 1883;
-    within("The port (-p)", at, 1, 65_535);
+    requireRange("The port (-p)", at, 1, 65_535);
     if (!webSocketPath.startsWith("/")) {
-      throw wrong("The WebSocket path (--ws-path) must begin with /, not '" + webSocketPath + "'.");
+      throw usageError(
+          "The WebSocket path (--ws-path) must begin with /, not '" + webSocketPath + "'.");
     }
     String secret =
         password != null ? password : username == null ? null : System.getenv("RELAIS_PASSWORD");
@@ -374,14 +375,14 @@ public final class BenchCommand implements Callable<Integer> {
     for (String entry : host.split(",", -1)) {
       Matcher parts = HOST.matcher(entry.strip());
       if (!parts.matches()) {
-        throw wrong("'" + entry + "' is not a host. Use HOST or HOST:PORT.");
+        throw usageError("'" + entry + "' is not a host. Use HOST or HOST:PORT.");
       }
       String name = parts.group(1) == null ? parts.group(3) : parts.group(1);
       int at = parts.group(2) == null ? usualPort : Integer.parseInt(parts.group(2));
-      within("The port (-h)", at, 1, 65_535);
+      requireRange("The port (-h)", at, 1, 65_535);
       var address = new InetSocketAddress(name, at);
       if (address.isUnresolved()) {
-        throw wrong("Unknown host '" + name + "'.");
+        throw usageError("Unknown host '" + name + "'.");
       }
       servers.add(new Server(name, address));
     }
@@ -395,12 +396,12 @@ public final class BenchCommand implements Callable<Integer> {
             Math.max(selected.publishersByDefault(), selected.subscribersByDefault()));
     boolean given = clients != null;
     if (given && selected.publishes() && selected.subscribes() && !selected.paired()) {
-      throw wrong(
+      throw usageError(
           "%s has two kinds of clients. Use --publishers and --subscribers."
               .formatted(selected.label()));
     }
     int count = clients != null ? clients : usual;
-    within("The number of clients (--clients)", count, 1, CLIENTS_MAX);
+    requireRange("The number of clients (--clients)", count, 1, CLIENTS_MAX);
     return count;
   }
 
@@ -433,26 +434,27 @@ public final class BenchCommand implements Callable<Integer> {
       String role) {
     boolean oneKind = selected.publishes() != selected.subscribes();
     if (given != null && (!has || selected.paired())) {
-      throw wrong(
+      throw usageError(
           selected.paired()
               ? "%s uses pairs. Use --clients.".formatted(selected.label())
               : "%s has no %s.".formatted(selected.label(), role));
     }
     if (given != null && clients != null) {
-      throw wrong("Use either --clients or --%s, not both.".formatted(role));
+      throw usageError("Use either --clients or --%s, not both.".formatted(role));
     }
     if (!has) {
       return 0;
     }
     int count = given != null ? given : selected.paired() || oneKind ? participants : usual;
-    within("The number of " + role + " (--" + role + ")", count, 1, CLIENTS_MAX);
+    requireRange("The number of " + role + " (--" + role + ")", count, 1, CLIENTS_MAX);
     return count;
   }
 
-  private Duration length(String option, String text, Duration min) {
+  private Duration parseDuration(String option, String text, Duration min) {
     Matcher parts = LENGTH.matcher(text);
     if (!parts.matches()) {
-      throw wrong(option + " must be a duration such as 500ms, 10s, 2m or 1h, not '" + text + "'.");
+      throw usageError(
+          option + " must be a duration such as 500ms, 10s, 2m or 1h, not '" + text + "'.");
     }
     long number = Long.parseLong(parts.group(1));
     String unit = parts.group(2);
@@ -464,7 +466,8 @@ public final class BenchCommand implements Callable<Integer> {
           default -> Duration.ofSeconds(number);
         };
     if (length.compareTo(min) < 0 || length.compareTo(Duration.ofHours(24)) > 0) {
-      throw wrong(option + " must be from " + min.toMillis() + "ms to 24h, not '" + text + "'.");
+      throw usageError(
+          option + " must be from " + min.toMillis() + "ms to 24h, not '" + text + "'.");
     }
     return length;
   }
@@ -473,16 +476,17 @@ public final class BenchCommand implements Callable<Integer> {
     return switch (version) {
       case "311", "mqttv311" -> ProtocolVersion.MQTT_3_1_1;
       case "5", "mqttv5" -> ProtocolVersion.MQTT_5;
-      default -> throw wrong("Unknown protocol version '" + version + "': use -V 311 or -V 5.");
+      default ->
+          throw usageError("Unknown protocol version '" + version + "': use -V 311 or -V 5.");
     };
   }
 
   private void checkIdentity(Scenario selected, ProtocolVersion protocol) {
     if (selected == Scenario.LOGIN && username == null) {
-      throw wrong("login needs a user name (-u) and a password (RELAIS_PASSWORD or -P).");
+      throw usageError("login needs a user name (-u) and a password (RELAIS_PASSWORD or -P).");
     }
     if (password != null && username == null && !protocol.isV5()) {
-      throw wrong("In MQTT 3.1.1, a password needs a user name (-u).");
+      throw usageError("In MQTT 3.1.1, a password needs a user name (-u).");
     }
   }
 
@@ -492,7 +496,7 @@ public final class BenchCommand implements Callable<Integer> {
       Trust trust = new ClientTls(cafile, null, null).trust();
       context.trustManager(insecure ? trust.forAnyHost() : trust);
     } catch (IOException e) {
-      throw wrong("--cafile " + e.getMessage() + ".");
+      throw usageError("--cafile " + e.getMessage() + ".");
     }
     if (insecure) {
       context.endpointIdentificationAlgorithm(null);
@@ -508,7 +512,7 @@ public final class BenchCommand implements Callable<Integer> {
               system.getMaxFileDescriptorCount(),
               system.getOpenFileDescriptorCount());
       if (problem != null) {
-        throw wrong(problem);
+        throw usageError(problem);
       }
     }
   }
@@ -521,13 +525,13 @@ public final class BenchCommand implements Callable<Integer> {
             .formatted(connections, possible, allowed);
   }
 
-  private void within(String label, long value, long min, long max) {
+  private void requireRange(String label, long value, long min, long max) {
     if (value < min || value > max) {
-      throw wrong("%s must be from %d to %d, not %d.".formatted(label, min, max, value));
+      throw usageError("%s must be from %d to %d, not %d.".formatted(label, min, max, value));
     }
   }
 
-  private ParameterException wrong(String message) {
+  private ParameterException usageError(String message) {
     return new ParameterException(spec.commandLine(), message);
   }
 }

@@ -74,7 +74,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private int restLength;
   private long dueNanos = NOT_TIMED;
   private boolean up;
-  private boolean asked;
+  private boolean closeRequested;
   private boolean down;
   private @Nullable String cause;
   private @Nullable ScheduledFuture<?> timeout;
@@ -110,7 +110,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             (ChannelFutureListener)
                 done -> {
                   if (!done.isSuccess()) {
-                    onEnd("connecting failed: " + Transport.sentence(done.cause()));
+                    onEnd("connecting failed: " + Transport.describe(done.cause()));
                   }
                 });
     timeout =
@@ -220,7 +220,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       in.readBytes(array, 0, end);
     } else {
       end = restLength + in.readableBytes();
-      array = end <= rest.length ? rest : Arrays.copyOf(rest, Math.max(end, announced()));
+      array = end <= rest.length ? rest : Arrays.copyOf(rest, Math.max(end, pendingPacketLength()));
       in.readBytes(array, restLength, end - restLength);
     }
     int at = 0;
@@ -243,7 +243,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /// Returns the full length of the buffered incomplete packet, or 0 if it is not known yet.
   /// Knowing the length lets a large packet be copied only once.
-  private int announced() throws MalformedPacket {
+  private int pendingPacketLength() throws MalformedPacket {
     return PacketDecoder.frameLength(plan.version(), rest, 0, restLength, PACKET_BYTES_MAX);
   }
 
@@ -330,7 +330,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (down) {
       return;
     }
-    asked = true;
+    closeRequested = true;
     if (up) {
       send(new Packet.Disconnect(ReasonCode.SUCCESS, Properties.NONE));
       flush();
@@ -363,7 +363,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
-    fail(Transport.sentence(thrown));
+    fail(Transport.describe(thrown));
   }
 
   private void onEnd(@Nullable String reason) {
@@ -378,7 +378,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (out != null) {
       out.release();
     }
-    peer.onDown(up, asked ? null : cause != null ? cause : reason);
+    peer.onDown(up, closeRequested ? null : cause != null ? cause : reason);
   }
 
   private static void cancel(@Nullable ScheduledFuture<?> task) {

@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 /// Owner: the loop, except for [#submit] and the histograms, which the main thread drains.
 final class Loop {
   /// The minimum sleep time. A loop that wakes up for every message has no time left to send them.
-  private static final long REST_NANOS = 50_000;
+  private static final long SLEEP_NANOS_MIN = 50_000;
 
   private static final int INCOMING_BYTES = 256 * 1024;
   private static final int SCRATCH_BYTES = 64;
@@ -84,7 +84,7 @@ final class Loop {
     if (wait <= 0) {
       events.execute(again);
     } else {
-      events.schedule(again, Math.max(wait, REST_NANOS), TimeUnit.NANOSECONDS);
+      events.schedule(again, Math.max(wait, SLEEP_NANOS_MIN), TimeUnit.NANOSECONDS);
     }
   }
 

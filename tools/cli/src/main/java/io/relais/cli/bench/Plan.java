@@ -68,10 +68,10 @@ record Plan(
       return Schedule.once(rate, clients);
     }
     int participants = Math.max(1, scenario.publishes() ? publishers : clients);
-    return new Schedule(rate, participants, times(warmUp), Math.max(1, times(duration)));
+    return new Schedule(rate, participants, eventsIn(warmUp), Math.max(1, eventsIn(duration)));
   }
 
-  private long times(Duration length) {
+  private long eventsIn(Duration length) {
     return Math.multiplyExact(length.toMillis(), rate) / 1_000;
   }
 

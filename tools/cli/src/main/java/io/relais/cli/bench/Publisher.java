@@ -110,7 +110,7 @@ final class Publisher implements Connection.Peer {
     }
     out.writeBytes(head);
     if (ids > 0) {
-      out.writeShort(take(sequence));
+      out.writeShort(allocatePacketId(sequence));
     }
     if (properties > 0) {
       out.writeByte(0);
@@ -127,7 +127,7 @@ final class Publisher implements Connection.Peer {
     return startNanos + schedule.dueNanos(number, sequence);
   }
 
-  private int take(long sequence) {
+  private int allocatePacketId(long sequence) {
     if (freeCount == 0 && idsMade == states.length) {
       int size = Math.min(states.length * 2, 65_535);
       sequences = Arrays.copyOf(sequences, size);

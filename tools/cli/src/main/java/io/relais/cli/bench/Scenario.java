@@ -68,7 +68,7 @@ enum Scenario {
   }
 
   /// Whether the rate counts connections instead of messages.
-  boolean paysForConnections() {
+  boolean measuresConnections() {
     return clients > 0;
   }
 }

@@ -76,7 +76,7 @@ final class Transport {
   }
 
   /// Describes an exception in a few words that are the same for all connections.
-  static String sentence(Throwable thrown) {
+  static String describe(Throwable thrown) {
     String message = thrown.getMessage();
     return message == null || message.isBlank() ? thrown.getClass().getSimpleName() : message;
   }

@@ -153,11 +153,11 @@ final class Trial {
   }
 
   private void connectSubscribers() throws InterruptedException {
-    each(subscribers.size(), (i, due) -> onLoop(subscribers.get(i), s -> s.onOpen(due)));
+    startClients(subscribers.size(), (i, due) -> onLoop(subscribers.get(i), s -> s.onOpen(due)));
   }
 
   private void connectPublishers() throws InterruptedException {
-    each(publishers.size(), (i, due) -> publishers.get(i).connection().open(due));
+    startClients(publishers.size(), (i, due) -> publishers.get(i).connection().open(due));
   }
 
   private void onLoop(Subscriber subscriber, Consumer<Subscriber> work) {
@@ -171,7 +171,7 @@ final class Trial {
 
   /// Runs `start` for each client at the connection rate, and waits until every client is ready or
   /// has failed.
-  private void each(int clients, Start start) throws InterruptedException {
+  private void startClients(int clients, Start start) throws InterruptedException {
     if (clients == 0) {
       return;
     }
@@ -200,14 +200,14 @@ final class Trial {
       Publisher publisher = publishers.get(i);
       loopOf(i).submit(() -> publisher.onStart(startNanos));
     }
-    follow(startNanos, (i, sequence) -> publishers.get(i).onDue(sequence));
+    runSchedule(startNanos, (i, sequence) -> publishers.get(i).onDue(sequence));
   }
 
   private interface Due {
     void on(int participant, long sequence);
   }
 
-  private void follow(long startNanos, Due due) throws InterruptedException {
+  private void runSchedule(long startNanos, Due due) throws InterruptedException {
     measuredFromNanos = startNanos + schedule.dueNanos(schedule.warmUp());
     CountDownLatch running = new CountDownLatch(loops.size());
     for (Loop loop : loops) {
@@ -270,7 +270,7 @@ final class Trial {
     makeVisitors();
     long startNanos = clock.getAsLong() + HEAD_START_NANOS;
     startVisitors(startNanos);
-    follow(startNanos, (i, sequence) -> visitors.get(i).onDue(sequence));
+    runSchedule(startNanos, (i, sequence) -> visitors.get(i).onDue(sequence));
     await(() -> settledClients() >= plan.clients(), CONNECT_SLACK_NANOS);
     await(() -> false, plan.duration().toNanos());
   }
@@ -289,7 +289,7 @@ final class Trial {
     makeVisitors();
     long startNanos = clock.getAsLong() + HEAD_START_NANOS;
     startVisitors(startNanos);
-    follow(startNanos, (i, sequence) -> visitors.get(i).onDue(sequence));
+    runSchedule(startNanos, (i, sequence) -> visitors.get(i).onDue(sequence));
     untilQuiet(
         () ->
             tally.ready.sum() + tally.connectionsFailed.sum() >= schedule.total()
@@ -309,7 +309,8 @@ final class Trial {
     if (stop.getCount() > 0) {
       copies = 1;
       long backNanos = clock.getAsLong();
-      each(subscribers.size(), (i, due) -> onLoop(subscribers.get(i), s -> s.onReturn(due)));
+      startClients(
+          subscribers.size(), (i, due) -> onLoop(subscribers.get(i), s -> s.onReturn(due)));
       drain();
       drainNanos = Math.max(0, lastMessageNanos() - backNanos);
     }
@@ -318,7 +319,7 @@ final class Trial {
   private long lastMessageNanos() throws InterruptedException {
     long last = 0;
     for (Loop loop : loops) {
-      last = Math.max(last, ask(loop, loop::lastMessageNanos));
+      last = Math.max(last, callOnLoop(loop, loop::lastMessageNanos));
     }
     return last;
   }
@@ -341,9 +342,9 @@ final class Trial {
     if (now - shownNanos >= SECOND_NANOS) {
       interval.reset();
       for (Loop loop : loops) {
-        (plan.scenario().paysForConnections() ? loop.connect : loop.latency).drainTo(interval);
+        (plan.scenario().measuresConnections() ? loop.connect : loop.latency).drainTo(interval);
       }
-      (plan.scenario().paysForConnections() ? connect : latency).add(interval);
+      (plan.scenario().measuresConnections() ? connect : latency).add(interval);
       progress.show(
           tally,
           (now - shownNanos) / 1e9,
@@ -362,17 +363,17 @@ final class Trial {
     }
     long[] sent = new long[Math.max(1, plan.publishers())];
     for (int i = 0; i < publishers.size(); i++) {
-      sent[i] = ask(loopOf(i), publishers.get(i)::sentMeasured);
+      sent[i] = callOnLoop(loopOf(i), publishers.get(i)::sentMeasured);
     }
     long expected = 0;
     long distinct = 0;
     boolean groupCounted = false;
     for (Subscriber subscriber : subscribers) {
       boolean ofGroup = plan.scenario() == Scenario.SHARED;
-      if (ask(subscriber.loop(), subscriber::isSubscribed) && !(ofGroup && groupCounted)) {
+      if (callOnLoop(subscriber.loop(), subscriber::isSubscribed) && !(ofGroup && groupCounted)) {
         groupCounted = true;
-        expected += ask(subscriber.loop(), () -> subscriber.account().expected(sent));
-        distinct += ask(subscriber.loop(), () -> subscriber.account().distinct());
+        expected += callOnLoop(subscriber.loop(), () -> subscriber.account().expected(sent));
+        distinct += callOnLoop(subscriber.loop(), () -> subscriber.account().distinct());
       }
     }
     long lost = Math.max(0, expected - distinct);
@@ -439,7 +440,7 @@ final class Trial {
         tally.errors());
   }
 
-  private static <T> T ask(Loop loop, Callable<T> task) throws InterruptedException {
+  private static <T> T callOnLoop(Loop loop, Callable<T> task) throws InterruptedException {
     try {
       return loop.events().submit(task).get();
     } catch (ExecutionException e) {
@@ -456,7 +457,7 @@ final class Trial {
     visitors.forEach(v -> v.loop().submit(v::onEnd));
     closeAll();
     if (plan.scenario() == Scenario.OFFLINE && stop.getCount() > 0) {
-      each(
+      startClients(
           subscribers.size(),
           (i, _) -> onLoop(subscribers.get(i), s -> s.onEndOfSession(Connection.NOT_TIMED)));
       closeAll();

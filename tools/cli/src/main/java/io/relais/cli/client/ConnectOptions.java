@@ -194,7 +194,8 @@ final class ConnectOptions {
   /// @throws ParameterException if options are wrong or contradict each other
   void check(boolean v5ByDefault) {
     if (!unsupported.isEmpty()) {
-      throw wrong("This client does not support --unix, --proxy, --psk, --tls-alpn and --ciphers.");
+      throw usageError(
+          "This client does not support --unix, --proxy, --psk, --tls-alpn and --ciphers.");
     }
     password = passwordOf();
     if (url != null) {
@@ -202,32 +203,33 @@ final class ConnectOptions {
     }
     v5 = versionOf(v5ByDefault);
     if (keepAlive != 0 && (keepAlive < 5 || keepAlive > 65_535)) {
-      throw wrong(
+      throw usageError(
           "The keep alive (-k) must be from 5 to 65535 seconds, or 0 for none, not "
               + keepAlive
               + ".");
     }
     if (port != null && (port < 1 || port > 65_535)) {
-      throw wrong("The port (-p) must be from 1 to 65535, not " + port + ".");
+      throw usageError("The port (-p) must be from 1 to 65535, not " + port + ".");
     }
     if (maxInFlight != null && (maxInFlight < 1 || maxInFlight > 65_535)) {
-      throw wrong("The in-flight limit (-M) must be from 1 to 65535, not " + maxInFlight + ".");
+      throw usageError(
+          "The in-flight limit (-M) must be from 1 to 65535, not " + maxInFlight + ".");
     }
     if (id != null && idPrefix != null) {
-      throw wrong("Use either a client ID (-i) or a prefix (-I), not both.");
+      throw usageError("Use either a client ID (-i) or a prefix (-I), not both.");
     }
     if (durable && id == null && idPrefix == null) {
-      throw wrong("To keep the session (-c), add a client ID (-i).");
+      throw usageError("To keep the session (-c), add a client ID (-i).");
     }
     if (willTopic == null && (willPayload != null || willQos != 0 || willRetain)) {
-      throw wrong("A will needs a topic. Add --will-topic.");
+      throw usageError("A will needs a topic. Add --will-topic.");
     }
     if (willTopic != null) {
       Topics.checkName(willTopic, this);
     }
     Topics.checkQos(willQos, this);
     if (!v5 && password.isPresent() && username == null) {
-      throw wrong("In MQTT 3.1.1, a password needs a user name (-u).");
+      throw usageError("In MQTT 3.1.1, a password needs a user name (-u).");
     }
     if (scram) {
       checkScram();
@@ -238,17 +240,17 @@ final class ConnectOptions {
 
   private void checkScram() {
     if (!v5) {
-      throw wrong("SCRAM (--scram) needs MQTT 5. Use -V 5.");
+      throw usageError("SCRAM (--scram) needs MQTT 5. Use -V 5.");
     }
     if (user().orElse("").isEmpty() || password.orElse("").isEmpty()) {
-      throw wrong("SCRAM (--scram) needs a user name (-u) and a password (-P).");
+      throw usageError("SCRAM (--scram) needs a user name (-u) and a password (-P).");
     }
     if (properties.text(Packet.CONNECT, "authentication-method").isPresent()) {
-      throw wrong("Use either --scram or -D connect authentication-method, not both.");
+      throw usageError("Use either --scram or -D connect authentication-method, not both.");
     }
   }
 
-  ParameterException wrong(String message) {
+  ParameterException usageError(String message) {
     if (command == null) {
       throw new IllegalStateException("options used outside of a command");
     }
@@ -262,25 +264,26 @@ final class ConnectOptions {
       case "5", "mqttv5" -> true;
       case "311", "mqttv311" -> {
         if (needed) {
-          throw wrong("Properties (-D) and session expiry (-x) need MQTT 5. Add -V 5.");
+          throw usageError("Properties (-D) and session expiry (-x) need MQTT 5. Add -V 5.");
         }
         yield false;
       }
       case "31", "mqttv31" ->
-          throw wrong("This client does not support MQTT 3.1. Use -V 311 or -V 5.");
-      default -> throw wrong("Unknown protocol version '" + version + "': use -V 311 or -V 5.");
+          throw usageError("This client does not support MQTT 3.1. Use -V 311 or -V 5.");
+      default ->
+          throw usageError("Unknown protocol version '" + version + "': use -V 311 or -V 5.");
     };
   }
 
   private void readUrl(String text) {
     if (host != null || port != null) {
-      throw wrong("Use either a URL (-L) or host and port (-h, -p), not both.");
+      throw usageError("Use either a URL (-L) or host and port (-h, -p), not both.");
     }
     URI uri;
     try {
       uri = URI.create(text);
     } catch (IllegalArgumentException e) {
-      throw wrong("'" + text + "' is not a URL: use mqtt://host[:port]/topic.");
+      throw usageError("'" + text + "' is not a URL: use mqtt://host[:port]/topic.");
     }
     var path = uri.getPath() == null || uri.getPath().length() < 2 ? "" : uri.getPath();
     switch (uri.getScheme()) {
@@ -295,12 +298,12 @@ final class ConnectOptions {
         webSocketPath = path.isEmpty() ? webSocketPath : path;
       }
       case null, default ->
-          throw wrong(
+          throw usageError(
               "A URL (-L) must begin with mqtt://, mqtts://, ws:// or wss://, not '" + text + "'.");
     }
     String named = Urls.host(uri);
     if (named == null) {
-      throw wrong("The URL (-L) has no host. Use mqtt://host[:port]/topic.");
+      throw usageError("The URL (-L) has no host. Use mqtt://host[:port]/topic.");
     }
     host = named.replaceAll("[\\[\\]]", "");
     port = Urls.port(uri) < 0 ? null : Integer.valueOf(Urls.port(uri));
@@ -331,11 +334,12 @@ final class ConnectOptions {
     }
     Console console = System.console();
     if (console == null || !console.isTerminal()) {
-      throw wrong("-P - asks for the password on a terminal. Without one, set RELAIS_PASSWORD.");
+      throw usageError(
+          "-P - asks for the password on a terminal. Without one, set RELAIS_PASSWORD.");
     }
     var typed = console.readPassword("Password: ");
     if (typed == null) {
-      throw wrong("You entered no password.");
+      throw usageError("You entered no password.");
     }
     return Optional.of(new String(typed));
   }
@@ -356,7 +360,7 @@ final class ConnectOptions {
             .serverHost(host())
             .serverPort(port())
             .socketConnectTimeout(10, TimeUnit.SECONDS)
-            .mqttConnectTimeout(Explanation.ANSWER_SECONDS, TimeUnit.SECONDS);
+            .mqttConnectTimeout(Explanation.CONNACK_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     if (bind != null) {
       transport.localAddress(bind);
     }
@@ -447,7 +451,7 @@ final class ConnectOptions {
     } catch (NumberFormatException e) {
       // Fall through to the error below, which also covers values that are out of range.
     }
-    throw wrong(
+    throw usageError(
         "The session expiry (-x) must be from 0 to 4294967294 seconds, or -1, not '"
             + sessionExpiry
             + "'.");

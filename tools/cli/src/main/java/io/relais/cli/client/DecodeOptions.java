@@ -48,7 +48,7 @@ final class DecodeOptions {
     String formatName = requireNonNullElse(format, "auto");
     if (!formatName.matches(proto == null ? "auto|cbor|msgpack|sparkplug" : "auto|protobuf")
         || (proto == null && protoMessage != null)) {
-      throw options.wrong(
+      throw options.usageError(
           "Use either --decode, alone or with cbor, msgpack or sparkplug, or --proto FILE.");
     }
     try {
@@ -60,9 +60,9 @@ final class DecodeOptions {
                   proto == null ? null : SavedText.lenient(Files.readAllBytes(proto)),
                   protoMessage);
     } catch (IOException e) {
-      throw options.wrong("--proto " + proto + " does not exist, or cannot be read.");
+      throw options.usageError("--proto " + proto + " does not exist, or cannot be read.");
     } catch (IllegalArgumentException e) {
-      throw options.wrong(proto + " " + e.getMessage() + ".");
+      throw options.usageError(proto + " " + e.getMessage() + ".");
     }
   }
 
@@ -89,7 +89,7 @@ final class DecodeOptions {
         .map(filter -> prefix.isEmpty() ? filter : new Mount(prefix).mounted(filter));
   }
 
-  void see(Message message) {
+  void observe(Message message) {
     if (printer != null) {
       printer.see(message.topic(), message.payload());
     }

@@ -30,20 +30,20 @@ import javax.net.ssl.SSLException;
 record Explanation(String host, int port, boolean tls, boolean scram) {
   /// The timeout for the response to CONNECT. It allows time for the server to check the password
   /// with an external service.
-  static final int ANSWER_SECONDS = 10;
+  static final int CONNACK_TIMEOUT_SECONDS = 10;
 
   /// CONNACK codes after which another attempt may succeed: server unavailable, busy, quota or rate
   /// exceeded.
-  private static final Set<Integer> PASSING = Set.of(3, 0x88, 0x89, 0x97, 0x9F);
+  private static final Set<Integer> TRANSIENT_CODES = Set.of(3, 0x88, 0x89, 0x97, 0x9F);
 
-  private static final String WHO_HAS_SCRAM =
+  private static final String SCRAM_HINT =
       " In Relais, only users whose password was set with --scram can use SCRAM. For a user from SQL,"
           + " Redis or LDAP, leave out --scram.";
 
   MqttClientException of(Throwable thrown) {
     for (var cause = thrown; cause != null; cause = cause.getCause()) {
       if (String.valueOf(cause.getMessage()).contains("waiting for CONNACK")) {
-        return noMqtt("did not respond within " + ANSWER_SECONDS + " s");
+        return noMqtt("did not respond within " + CONNACK_TIMEOUT_SECONDS + " s");
       }
       switch (cause) {
         case MqttClientException failure -> {
@@ -162,10 +162,10 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
     for (var cause = thrown; cause != null; cause = cause.getCause()) {
       switch (cause) {
         case Mqtt3ConnAckException refused -> {
-          return !PASSING.contains(refused.getMqttMessage().getReturnCode().getCode());
+          return !TRANSIENT_CODES.contains(refused.getMqttMessage().getReturnCode().getCode());
         }
         case Mqtt5ConnAckException refused -> {
-          return !PASSING.contains(refused.getMqttMessage().getReasonCode().getCode());
+          return !TRANSIENT_CODES.contains(refused.getMqttMessage().getReasonCode().getCode());
         }
         case Mqtt5DisconnectException end -> {
           return end.getMqttMessage().getReasonCode()
@@ -185,8 +185,8 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
           case 1, 0x84 -> " Try another protocol version (-V 311 or -V 5).";
           case 2, 0x85 -> " Try another client ID (-i).";
           case 4, 5, 0x86, 0x87 ->
-              " Check the user name (-u) and the password (-P)." + (scram ? WHO_HAS_SCRAM : "");
-          case 0x8C -> scram ? " It does not offer SCRAM." + WHO_HAS_SCRAM : "";
+              " Check the user name (-u) and the password (-P)." + (scram ? SCRAM_HINT : "");
+          case 0x8C -> scram ? " It does not offer SCRAM." + SCRAM_HINT : "";
           default -> "";
         };
     return new MqttClientException(
@@ -201,11 +201,11 @@ record Explanation(String host, int port, boolean tls, boolean scram) {
             + words(reason.toString())
             + hex(reason.getCode())
             + "."
-            + said(reasonString));
+            + formatReasonString(reasonString));
   }
 
   /// Formats a Reason String as an additional sentence, without terminal control characters.
-  static String said(Optional<MqttUtf8String> reasonString) {
+  static String formatReasonString(Optional<MqttUtf8String> reasonString) {
     return reasonString
         .map(text -> " It says: " + Printable.line(text.toString().replaceAll("\\p{Cc}", "?")))
         .orElse("");

@@ -165,7 +165,7 @@ final class Link5 implements Link {
                     ack.getReasonCodes().stream()
                         .map(c -> new Subscribed.Code(c.getCode(), c.name()))
                         .toList(),
-                    Explanation.said(ack.getReasonString())));
+                    Explanation.formatReasonString(ack.getReasonString())));
   }
 
   @Override

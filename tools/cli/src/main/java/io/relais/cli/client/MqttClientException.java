@@ -29,7 +29,7 @@ final class MqttClientException extends RuntimeException {
 
   /// Describes why a file cannot be used. The message of some Java exceptions is only the file
   /// name.
-  static String why(Exception failure) {
+  static String describe(Exception failure) {
     return switch (failure) {
       case NoSuchFileException _ -> "no such file";
       case AccessDeniedException _ -> "permission denied";

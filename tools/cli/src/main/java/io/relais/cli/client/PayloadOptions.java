@@ -54,7 +54,7 @@ final class PayloadOptions {
           "Cannot read the payload from "
               + (file == null ? "standard input" : file)
               + ": "
-              + MqttClientException.why(e));
+              + MqttClientException.describe(e));
     }
   }
 }

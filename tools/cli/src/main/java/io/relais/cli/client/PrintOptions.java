@@ -50,7 +50,7 @@ final class PrintOptions {
 
   void check(ConnectOptions options) {
     if (json && format != null) {
-      throw options.wrong("Use either --json or a format (-F), not both.");
+      throw options.usageError("Use either --json or a format (-F), not both.");
     }
     // Escape control characters only on a terminal, and only if the format has no control
     // characters of its own. A pipe gets the exact bytes.
@@ -61,7 +61,7 @@ final class PrintOptions {
     try {
       parsed = text == null ? null : MessageFormat.parse(text, pretty);
     } catch (IllegalArgumentException e) {
-      throw options.wrong(String.valueOf(e.getMessage()));
+      throw options.usageError(String.valueOf(e.getMessage()));
     }
   }
 

@@ -72,15 +72,15 @@ public final class PubCommand implements Callable<Integer> {
     connect.check(false);
     var to = topic == null ? connect.urlTopic().orElse(null) : topic;
     if (to == null) {
-      throw connect.wrong("Add a topic to publish to (-t).");
+      throw connect.usageError("Add a topic to publish to (-t).");
     }
     Topics.checkName(to, connect);
     Topics.checkQos(qos, connect);
     if (payload.count() + (lines ? 1 : 0) != 1) {
-      throw connect.wrong("Add a payload with one of -m, -f, -l, -n or -s.");
+      throw connect.usageError("Add a payload with one of -m, -f, -l, -n or -s.");
     }
     if (repeat < 1 || repeatDelay < 0 || (lines && repeat != 1)) {
-      throw connect.wrong(
+      throw connect.usageError(
           "--repeat must be at least 1 and --repeat-delay at least 0. Neither works with -l.");
     }
     try {

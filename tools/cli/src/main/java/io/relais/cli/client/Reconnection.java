@@ -18,14 +18,14 @@ final class Reconnection implements MqttClientConnectedListener, MqttClientDisco
   private static final long FIRST_DELAY_MILLIS = 250;
   private static final long LARGEST_DELAY_MILLIS = 10_000;
 
-  private final boolean wanted;
+  private final boolean enabled;
   private final Explanation explanation;
   private final Consumer<String> notice;
   private final CompletableFuture<Integer> lost = new CompletableFuture<>();
   private boolean connectedOnce;
 
   Reconnection(boolean enabled, Explanation explanation, Consumer<String> notice) {
-    this.wanted = enabled;
+    this.enabled = enabled;
     this.explanation = explanation;
     this.notice = notice;
   }
@@ -51,7 +51,7 @@ final class Reconnection implements MqttClientConnectedListener, MqttClientDisco
     }
     var cause = context.getCause();
     var failure = explanation.of(cause);
-    if (!wanted || !connectedOnce || explanation.isPermanent(cause)) {
+    if (!enabled || !connectedOnce || explanation.isPermanent(cause)) {
       lost.completeExceptionally(failure);
       return;
     }

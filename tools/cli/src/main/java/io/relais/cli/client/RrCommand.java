@@ -68,7 +68,7 @@ public final class RrCommand implements Callable<Integer> {
     var to = topic == null ? connect.urlTopic().orElse(null) : topic;
     var replyTopic = responseTopic;
     if (to == null || replyTopic == null || payload.count() != 1) {
-      throw connect.wrong(
+      throw connect.usageError(
           "Add the topics of the request (-t) and of the response (-e), and a payload with -m, -f,"
               + " -n or -s.");
     }
@@ -85,7 +85,7 @@ public final class RrCommand implements Callable<Integer> {
             var _ = run.await(link.subscribe(List.of(replyTopic), qos, false)).check();
             run.await(link.publish(request));
             var message = run.await(response, timeout);
-            print.print(message, Clock.system(ZoneId.systemDefault()), System.out, run::complain);
+            print.print(message, Clock.system(ZoneId.systemDefault()), System.out, run::printError);
             return 0;
           });
     } catch (MqttClientException failure) {

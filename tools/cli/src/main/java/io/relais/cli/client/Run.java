@@ -28,7 +28,7 @@ final class Run {
   Run(ConnectOptions options, boolean reconnect, Consumer<Message> onMessage) {
     this.options = options;
     explanation = options.explanation();
-    reconnection = new Reconnection(reconnect, explanation, this::complain);
+    reconnection = new Reconnection(reconnect, explanation, this::printError);
     link = options.open(reconnection, onMessage);
   }
 
@@ -36,7 +36,7 @@ final class Run {
     return link;
   }
 
-  void complain(String message) {
+  void printError(String message) {
     if (!options.quiet) {
       System.err.println(Printable.escaped(message));
     }
@@ -52,7 +52,7 @@ final class Run {
       disconnect();
       return code;
     } catch (MqttClientException failure) {
-      complain("Error: " + failure.getMessage());
+      printError("Error: " + failure.getMessage());
       disconnect();
       return failure.exitCode();
     } finally {

@@ -49,7 +49,7 @@ final class ScramAuthentication implements Mqtt5EnhancedAuthMechanism {
 
   @Override
   public int getTimeout() {
-    return Explanation.ANSWER_SECONDS;
+    return Explanation.CONNACK_TIMEOUT_SECONDS;
   }
 
   @Override

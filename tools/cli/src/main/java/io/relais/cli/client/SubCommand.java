@@ -93,7 +93,7 @@ public final class SubCommand implements Callable<Integer> {
   @Mixin ConnectOptions connect = new ConnectOptions();
 
   private final CompletableFuture<Integer> done = new CompletableFuture<>();
-  private List<MqttTopicFilter> silent = List.of();
+  private List<MqttTopicFilter> excludedFilters = List.of();
   private List<String> births = List.of();
   private int printed;
   private @Nullable Run run;
@@ -104,7 +104,7 @@ public final class SubCommand implements Callable<Integer> {
     connect.urlTopic().ifPresent(topics::add);
     check();
     births = decode.birthFilters(topics);
-    silent = filteredOut.stream().map(MqttTopicFilter::of).toList();
+    excludedFilters = filteredOut.stream().map(MqttTopicFilter::of).toList();
     try {
       var started = new Run(connect, true, this::onMessage);
       run = started;
@@ -117,21 +117,21 @@ public final class SubCommand implements Callable<Integer> {
 
   private void check() {
     if (topics.isEmpty() && unsubscribed.isEmpty()) {
-      throw connect.wrong("Add a topic filter to subscribe to (-t).");
+      throw connect.usageError("Add a topic filter to subscribe to (-t).");
     }
     for (var filters : List.of(topics, filteredOut, unsubscribed)) {
       filters.forEach(f -> Topics.checkFilter(f, connect));
     }
     Topics.checkQos(qos, connect);
     if ((count != null && count < 1) || timeout < 0 || percent <= 0 || percent > 100) {
-      throw connect.wrong(
+      throw connect.usageError(
           "-C must be at least 1, -W at least 0, and --random-filter between 0 and 100.");
     }
     if (noRetained && retainedOnly) {
-      throw connect.wrong("With both -R and --retained-only, there is nothing to print.");
+      throw connect.usageError("With both -R and --retained-only, there is nothing to print.");
     }
     if (retainAsPublished && !connect.v5()) {
-      throw connect.wrong("--retain-as-published needs MQTT 5. Add -V 5.");
+      throw connect.usageError("--retain-as-published needs MQTT 5. Add -V 5.");
     }
     print.check(connect);
     decode.check(connect);
@@ -146,7 +146,7 @@ public final class SubCommand implements Callable<Integer> {
     if (!topics.isEmpty()) {
       var warning = started.await(link.subscribe(topics, qos, retainAsPublished)).check();
       if (warning != null) {
-        started.complain("Warning: " + warning);
+        started.printError("Warning: " + warning);
       }
     }
     if (!unsubscribed.isEmpty()) {
@@ -160,7 +160,7 @@ public final class SubCommand implements Callable<Integer> {
     if (done.isDone() || current == null) {
       return;
     }
-    decode.see(message);
+    decode.observe(message);
     if (matches(births, message) && !matches(topics, message)) {
       return;
     }
@@ -169,7 +169,7 @@ public final class SubCommand implements Callable<Integer> {
       return;
     }
     var topic = MqttTopic.of(message.topic());
-    if (silent.stream().anyMatch(filter -> filter.matches(topic))) {
+    if (excludedFilters.stream().anyMatch(filter -> filter.matches(topic))) {
       return;
     }
     if (removeRetained && message.retain()) {
@@ -180,10 +180,10 @@ public final class SubCommand implements Callable<Integer> {
       return;
     }
     if (!print.print(
-        decode.decoded(message, current::complain),
+        decode.decoded(message, current::printError),
         Clock.system(ZoneId.systemDefault()),
         System.out,
-        current::complain)) {
+        current::printError)) {
       done.completeExceptionally(MqttClientException.general("Standard output is closed."));
     }
     printed++;
@@ -205,7 +205,7 @@ public final class SubCommand implements Callable<Integer> {
             .whenComplete(
                 (_, error) -> {
                   if (error != null) {
-                    current.complain(
+                    current.printError(
                         "Warning: The retained message of '"
                             + retained.topic()
                             + "' was not cleared: "

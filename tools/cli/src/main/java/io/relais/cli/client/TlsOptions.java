@@ -68,10 +68,10 @@ final class TlsOptions {
 
   void check(ConnectOptions options) {
     if ((certificate == null) != (key == null)) {
-      throw options.wrong("A client certificate needs both --cert and --key.");
+      throw options.usageError("A client certificate needs both --cert and --key.");
     }
     if (version != null && !version.equals("tlsv1.2") && !version.equals("tlsv1.3")) {
-      throw options.wrong("--tls-version must be tlsv1.2 or tlsv1.3, not '" + version + "'.");
+      throw options.usageError("--tls-version must be tlsv1.2 or tlsv1.3, not '" + version + "'.");
     }
   }
 
@@ -80,7 +80,7 @@ final class TlsOptions {
     var config = MqttClientSslConfig.builder();
     try {
       if (cafile != null || capath != null) {
-        config.trustManagerFactory(Trust.factory(authorities()));
+        config.trustManagerFactory(Trust.factory(caCertificates()));
       }
       if (certificate != null && key != null) {
         config.keyManagerFactory(
@@ -108,7 +108,7 @@ final class TlsOptions {
     }
   }
 
-  private List<X509Certificate> authorities() throws IOException {
+  private List<X509Certificate> caCertificates() throws IOException {
     var all = new ArrayList<X509Certificate>();
     if (cafile != null) {
       all.addAll(Pem.certificates(TlsFile.read(cafile)));

@@ -11,7 +11,7 @@ final class Topics {
     try {
       MqttTopic.of(topic);
     } catch (IllegalArgumentException e) {
-      throw options.wrong(
+      throw options.usageError(
           "'" + topic + "' is not a valid topic: it must not be empty or contain '+' or '#'.");
     }
   }
@@ -20,7 +20,7 @@ final class Topics {
     try {
       MqttTopicFilter.of(filter);
     } catch (IllegalArgumentException e) {
-      throw options.wrong(
+      throw options.usageError(
           "'"
               + filter
               + "' is not a valid topic filter: '+' must fill a whole level, and '#' the last"
@@ -30,7 +30,7 @@ final class Topics {
 
   static void checkQos(int qos, ConnectOptions options) {
     if (qos < 0 || qos > 2) {
-      throw options.wrong("The QoS must be 0, 1 or 2, not " + qos + ".");
+      throw options.usageError("The QoS must be 0, 1 or 2, not " + qos + ".");
     }
   }
 }

@@ -75,7 +75,7 @@ final class AccessCommands {
                     scram,
                     "password",
                     ApiOptions.newPassword(username)));
-            apiOptions.say("added " + username);
+            apiOptions.printText("added " + username);
           });
     }
 
@@ -100,7 +100,7 @@ final class AccessCommands {
                 "PUT",
                 ApiClient.path("/api/v1/users/{}", orphans.addTo(Map.of()), username),
                 Map.of("groups", groups == null ? List.of() : groups));
-            apiOptions.say("changed");
+            apiOptions.printText("changed");
           });
     }
 
@@ -146,7 +146,7 @@ final class AccessCommands {
                   apiOptions.print(result);
                   return;
                 }
-                apiOptions.say(
+                apiOptions.printText(
                     "%s%d added, %d replaced, %d refused"
                         .formatted(
                             dryRun ? "dry run: " : "",
@@ -174,7 +174,7 @@ final class AccessCommands {
               throw new IOException(
                   "these users were not copied, so keep them in the password file");
             }
-            apiOptions.tell(
+            apiOptions.printResult(
                 result,
                 copied(
                     "users",
@@ -192,7 +192,7 @@ final class AccessCommands {
       return apiOptions.run(
           api -> {
             JsonNode time = api.call("GET", "/api/v1/users/login-time", null, JsonNode.class);
-            apiOptions.tell(
+            apiOptions.printResult(
                 time,
                 "About %s s. Users: %s, with a slow hash: %s"
                     .formatted(time.get("seconds"), time.get("users"), time.get("slowUsers")));
@@ -225,7 +225,7 @@ final class AccessCommands {
               change.put("scram", scram);
             }
             api.call("PUT", ApiClient.path("/api/v1/users/{}", Map.of(), username), change);
-            apiOptions.say("changed");
+            apiOptions.printText("changed");
           });
     }
 
@@ -237,7 +237,7 @@ final class AccessCommands {
       return apiOptions.run(
           api -> {
             api.call("DELETE", ApiClient.path("/api/v1/users/{}", Map.of(), username), null);
-            apiOptions.say("removed");
+            apiOptions.printText("removed");
           });
     }
   }
@@ -302,7 +302,7 @@ final class AccessCommands {
                     role,
                     "password",
                     ApiOptions.newPassword(username)));
-            apiOptions.say("added " + username);
+            apiOptions.printText("added " + username);
           });
     }
 
@@ -333,7 +333,7 @@ final class AccessCommands {
               body.put("password", ApiOptions.newPassword(username));
             }
             api.call("PUT", ApiClient.path("/api/v1/accounts/{}", Map.of(), username), body);
-            apiOptions.say("changed");
+            apiOptions.printText("changed");
           });
     }
 
@@ -402,7 +402,7 @@ final class AccessCommands {
               body.put("scopes", scopes);
             }
             JsonNode created = api.call("POST", "/api/v1/keys", body, JsonNode.class);
-            apiOptions.tell(created, created.get("key").stringValue());
+            apiOptions.printResult(created, created.get("key").stringValue());
           });
     }
 
@@ -455,7 +455,7 @@ final class AccessCommands {
           api -> {
             JsonNode rules =
                 api.call("POST", "/api/v1/authorization/rules/copy-to-store", null, JsonNode.class);
-            apiOptions.tell(rules, copied("rules", rules.size(), "authorization.rules"));
+            apiOptions.printResult(rules, copied("rules", rules.size(), "authorization.rules"));
           });
     }
 
@@ -487,7 +487,7 @@ final class AccessCommands {
                 "ruleBefore",
                 "rule",
                 "topic");
-            apiOptions.say(
+            apiOptions.printText(
                 "%d changes for %d subscriptions and %d recent messages%s"
                     .formatted(
                         changes.size(),
@@ -510,7 +510,7 @@ final class AccessCommands {
           api -> {
             JsonNode rules = JsonFile.list(file);
             api.call("PUT", "/api/v1/authorization/rules", rules);
-            apiOptions.say(rules.size() + " rules are in force");
+            apiOptions.printText(rules.size() + " rules are in force");
           });
     }
   }
@@ -554,7 +554,7 @@ final class AccessCommands {
                 Map.of(
                     "current", options.password(), "new", ApiOptions.newPassword("your account"));
             api.call("PUT", "/api/v1/session/password", body);
-            options.say("changed");
+            options.printText("changed");
           });
     }
   }

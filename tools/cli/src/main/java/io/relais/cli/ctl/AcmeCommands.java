@@ -27,7 +27,7 @@ final class AcmeCommands implements Callable<Integer> {
   int renew(@Mixin ApiOptions apiOptions) throws IOException {
     return apiOptions.run(
         api ->
-            apiOptions.tell(
+            apiOptions.printResult(
                 requireNonNull(api.call("POST", "/api/v1/acme/renew", null)),
                 "requested; 'relais ctl acme' shows the result"));
   }

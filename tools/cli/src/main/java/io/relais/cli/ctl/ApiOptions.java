@@ -121,7 +121,7 @@ final class ApiOptions {
         if (!mayStopNode) {
           throw e;
         }
-        say("Could not sign out at " + url + ". The session will expire automatically.");
+        printText("Could not sign out at " + url + ". The session will expire automatically.");
       }
       return 0;
     }
@@ -192,7 +192,7 @@ final class ApiOptions {
   Duration duration(String option, String time) {
     Matcher written = TIME.matcher(time);
     if (!written.matches()) {
-      throw wrong(option + " is '" + time + "'. Write the duration like 30s, 10m, 2h or 7d");
+      throw usageError(option + " is '" + time + "'. Write the duration like 30s, 10m, 2h or 7d");
     }
     long count = Long.parseLong(written.group(1));
     return switch (written.group(2)) {
@@ -203,7 +203,7 @@ final class ApiOptions {
     };
   }
 
-  ParameterException wrong(String message) {
+  ParameterException usageError(String message) {
     return new ParameterException(command.commandLine(), message);
   }
 
@@ -213,16 +213,16 @@ final class ApiOptions {
     try {
       parsed = new URI(url);
     } catch (URISyntaxException _) {
-      throw wrong(advice);
+      throw usageError(advice);
     }
     if (Urls.host(parsed) == null || !url.matches("https?:.*")) {
-      throw wrong(advice);
+      throw usageError(advice);
     }
     if (Urls.problemWithHttps(parsed) != null) {
-      throw wrong("--url " + Urls.problemWithHttps(parsed));
+      throw usageError("--url " + Urls.problemWithHttps(parsed));
     }
     if (Urls.port(parsed) > 65_535) {
-      throw wrong(advice + ", with a port up to 65535");
+      throw usageError(advice + ", with a port up to 65535");
     }
     return parsed;
   }
@@ -231,7 +231,7 @@ final class ApiOptions {
     URI parsed = parsedUrl();
     boolean hasCustomTls = cafile != null || insecure;
     if (hasCustomTls && !parsed.getScheme().equals("https")) {
-      throw wrong("--cafile and --insecure work only with https, but the URL is " + url);
+      throw usageError("--cafile and --insecure work only with https, but the URL is " + url);
     }
     SSLContext context = null;
     if (hasCustomTls) {
@@ -276,7 +276,7 @@ final class ApiOptions {
       throw new IOException("No new password. Set RELAIS_NEW_PASSWORD");
     }
     boolean wasTyped = secret("RELAIS_NEW_PASSWORD") == null && terminal().isPresent();
-    if (wasTyped && !given.equals(ask("Again: "))) {
+    if (wasTyped && !given.equals(promptForPassword("Again: "))) {
       throw new IOException("The passwords differ, so nothing was changed");
     }
     return given;
@@ -285,7 +285,7 @@ final class ApiOptions {
   /// @param variable the environment variable that may contain the password
   private static String password(String prompt, String variable) throws IOException {
     String given = secret(variable);
-    return given != null ? given : ask(prompt);
+    return given != null ? given : promptForPassword(prompt);
   }
 
   static Optional<Console> terminal() {
@@ -294,7 +294,7 @@ final class ApiOptions {
 
   /// Prompts on the terminal without echo. If there is no terminal, reads a line from standard
   /// input.
-  private static String ask(String prompt) throws IOException {
+  private static String promptForPassword(String prompt) throws IOException {
     Optional<Console> terminal = terminal();
     if (terminal.isPresent()) {
       char[] typed = terminal.get().readPassword("%s", prompt);
@@ -355,11 +355,11 @@ final class ApiOptions {
   }
 
   /// Prints the result of a request: as JSON with `--json`, and otherwise as the given sentence.
-  void tell(JsonNode result, String sentence) {
+  void printResult(JsonNode result, String sentence) {
     if (json) {
       print(result);
     } else {
-      say(sentence);
+      printText(sentence);
     }
   }
 
@@ -375,7 +375,7 @@ final class ApiOptions {
     out.flush();
   }
 
-  void say(String text) {
+  void printText(String text) {
     if (!json) {
       println(text);
     }
@@ -399,7 +399,7 @@ final class ApiOptions {
   /// could end up in the stream's data.
   void printFileSize(Path file) throws IOException {
     if (!FileArguments.isStream(file)) {
-      say("%s: %,d bytes".formatted(file, Files.size(file)));
+      printText("%s: %,d bytes".formatted(file, Files.size(file)));
     }
   }
 

@@ -61,7 +61,7 @@ final class BanCommands implements Callable<Integer> {
       @Parameters(paramLabel = "VALUE", description = "Client ID, user or address.") String value)
       throws IOException {
     if (until != null && time != null) {
-      throw apiOptions.wrong("Use either --until or --for, not both");
+      throw apiOptions.usageError("Use either --until or --for, not both");
     }
     var ban =
         new Ban(
@@ -75,7 +75,7 @@ final class BanCommands implements Callable<Integer> {
     return apiOptions.run(
         api -> {
           JsonNode created = api.call("POST", "/api/v1/bans", ban, JsonNode.class);
-          apiOptions.tell(created, "banned: " + created.get("id").stringValue());
+          apiOptions.printResult(created, "banned: " + created.get("id").stringValue());
         });
   }
 
@@ -85,7 +85,7 @@ final class BanCommands implements Callable<Integer> {
         return kind;
       }
     }
-    throw apiOptions.wrong(
+    throw apiOptions.usageError(
         "--kind is '%s'; expected one of %s"
             .formatted(
                 text,
@@ -103,7 +103,7 @@ final class BanCommands implements Callable<Integer> {
       try {
         return Instant.parse(until);
       } catch (DateTimeException e) {
-        throw apiOptions.wrong(
+        throw apiOptions.usageError(
             "--until is '" + until + "'. Write the time like 2027-01-31T12:00:00Z");
       }
     }
@@ -121,7 +121,7 @@ final class BanCommands implements Callable<Integer> {
     return apiOptions.run(
         api -> {
           api.call("DELETE", ApiClient.path("/api/v1/bans/{}", Map.of(), id), null);
-          apiOptions.say("removed");
+          apiOptions.printText("removed");
         });
   }
 }

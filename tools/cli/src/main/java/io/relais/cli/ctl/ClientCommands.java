@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 
 /// The commands for clients and their subscriptions.
 final class ClientCommands {
-  private static final String ONE = "/api/v1/clients/{}";
+  private static final String CLIENT_PATH = "/api/v1/clients/{}";
 
   private ClientCommands() {}
 
@@ -99,7 +99,8 @@ final class ClientCommands {
         throws IOException {
       return apiOptions.run(
           api -> {
-            apiOptions.print(api.call("GET", ApiClient.path(ONE, Map.of(), clientId), null));
+            apiOptions.print(
+                api.call("GET", ApiClient.path(CLIENT_PATH, Map.of(), clientId), null));
           });
     }
 
@@ -118,8 +119,9 @@ final class ClientCommands {
       return apiOptions.run(
           api -> {
             Map<String, Object> query = session ? Map.of("session", true) : Map.of();
-            api.call("DELETE", ApiClient.path(ONE, query, clientId), null);
-            apiOptions.say(session ? "disconnected, and removed the session" : "disconnected");
+            api.call("DELETE", ApiClient.path(CLIENT_PATH, query, clientId), null);
+            apiOptions.printText(
+                session ? "disconnected, and removed the session" : "disconnected");
           });
     }
 
@@ -138,8 +140,9 @@ final class ClientCommands {
       return apiOptions.run(
           api -> {
             Map<String, String> query = Map.of("filter", filter);
-            api.call("DELETE", ApiClient.path(ONE + "/subscriptions", query, clientId), null);
-            apiOptions.say("unsubscribed");
+            api.call(
+                "DELETE", ApiClient.path(CLIENT_PATH + "/subscriptions", query, clientId), null);
+            apiOptions.printText("unsubscribed");
           });
     }
 
@@ -154,7 +157,7 @@ final class ClientCommands {
         throws IOException {
       return apiOptions.run(
           api -> {
-            String path = ApiClient.path(ONE + "/queue", Map.of(), clientId);
+            String path = ApiClient.path(CLIENT_PATH + "/queue", Map.of(), clientId);
             apiOptions.print(
                 Lists.first(api, path, Map.of(), limit.most),
                 "sequence",
@@ -176,7 +179,7 @@ final class ClientCommands {
         throws IOException {
       return apiOptions.run(
           api -> {
-            String path = ApiClient.path(ONE + "/in-flight", Map.of(), clientId);
+            String path = ApiClient.path(CLIENT_PATH + "/in-flight", Map.of(), clientId);
             apiOptions.print(
                 Lists.first(api, path, Map.of(), limit.most),
                 "sequence",

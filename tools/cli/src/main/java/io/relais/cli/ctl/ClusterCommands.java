@@ -70,7 +70,7 @@ final class ClusterCommands implements Callable<Integer> {
       throws IOException {
     return apiOptions.run(
         api ->
-            apiOptions.tell(
+            apiOptions.printResult(
                 api.call(
                     "POST",
                     "/api/v1/nodes",
@@ -90,7 +90,7 @@ final class ClusterCommands implements Callable<Integer> {
     return apiOptions.run(
         api -> {
           api.call("DELETE", ApiClient.path("/api/v1/nodes/{}", Map.of(), node), null);
-          apiOptions.say("Removed " + node + ".");
+          apiOptions.printText("Removed " + node + ".");
         },
         true);
   }
@@ -112,7 +112,8 @@ final class ClusterCommands implements Callable<Integer> {
               null);
           // Report only the end of the drain, because a node that has stepped aside still refuses
           // clients afterwards.
-          apiOptions.say(undo ? "The drain of " + node + " has ended." : node + " is draining.");
+          apiOptions.printText(
+              undo ? "The drain of " + node + " has ended." : node + " is draining.");
         });
   }
 
@@ -140,7 +141,7 @@ final class ClusterCommands implements Callable<Integer> {
       @Option(names = "--stop", description = "Stop rebalancing.") boolean stop)
       throws IOException {
     if (status && stop) {
-      throw apiOptions.wrong("give --status or --stop, not both");
+      throw apiOptions.usageError("give --status or --stop, not both");
     }
     String path = "/api/v1/cluster/rebalance";
     return apiOptions.run(
@@ -157,7 +158,7 @@ final class ClusterCommands implements Callable<Integer> {
             response = api.call("GET", path, null, JsonNode.class);
           }
           Rebalance last = Json.MAPPER.treeToValue(response, Rebalance.class);
-          apiOptions.tell(response, describe(last));
+          apiOptions.printResult(response, describe(last));
           if (!stop && (last.lost() != null || (waits && last.problem() != null))) {
             throw new IOException("The rebalancing has failed");
           }
@@ -203,7 +204,7 @@ final class ClusterCommands implements Callable<Integer> {
         api -> {
           JsonNode leader =
               api.call("POST", "/api/v1/cluster/transfer", new Leader(node), JsonNode.class);
-          apiOptions.tell(leader, leader.get("node").stringValue() + " leads the cluster.");
+          apiOptions.printResult(leader, leader.get("node").stringValue() + " leads the cluster.");
         });
   }
 
@@ -215,7 +216,7 @@ final class ClusterCommands implements Callable<Integer> {
     return apiOptions.run(
         api -> {
           api.call("PUT", "/api/v1/cluster/finalize", null);
-          apiOptions.say(
+          apiOptions.printText(
               "The upgrade is finalized. The cluster uses the newest format of this version.");
         });
   }

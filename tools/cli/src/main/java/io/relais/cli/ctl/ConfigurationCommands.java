@@ -106,7 +106,7 @@ final class ConfigurationCommands implements Callable<Integer> {
     for (String assignment : assignments) {
       int equals = assignment.indexOf('=');
       if (equals < 1) {
-        throw apiOptions.wrong(
+        throw apiOptions.usageError(
             "'" + assignment + "' is not of the form KEY=VALUE, like limits.queue-messages=5000");
       }
       changes.put(
@@ -122,7 +122,7 @@ final class ConfigurationCommands implements Callable<Integer> {
     try {
       return Json.MAPPER.readTree(text);
     } catch (JacksonException e) {
-      throw apiOptions.wrong("'" + text + "' is not valid JSON: " + e.getOriginalMessage());
+      throw apiOptions.usageError("'" + text + "' is not valid JSON: " + e.getOriginalMessage());
     }
   }
 
@@ -179,17 +179,17 @@ final class ConfigurationCommands implements Callable<Integer> {
       return;
     }
     if (result.get("changes").isEmpty()) {
-      apiOptions.say("There is nothing to change.");
+      apiOptions.printText("There is nothing to change.");
       return;
     }
     apiOptions.print(result.get("changes"), "key", "before", "after", "effect");
     if (!result.get("restart").isEmpty()) {
-      apiOptions.say("Changes marked 'restart' apply when the node restarts.");
+      apiOptions.printText("Changes marked 'restart' apply when the node restarts.");
     }
     if (!result.get("revision").isNull()) {
-      apiOptions.say("This is revision " + result.get("revision").asString() + ".");
+      apiOptions.printText("This is revision " + result.get("revision").asString() + ".");
     } else if (dryRun) {
-      apiOptions.say("Nothing was changed.");
+      apiOptions.printText("Nothing was changed.");
     }
   }
 

@@ -23,7 +23,7 @@ final class CreatedKeys {
     List<String> created = list(apiOptions, api, creator);
     api.call(
         "DELETE", ApiClient.path(path, revokes ? Map.of("revokeKeys", true) : Map.of(), id), null);
-    apiOptions.say("removed");
+    apiOptions.printText("removed");
     if (!created.isEmpty()) {
       apiOptions.warn(
           (revokes

@@ -86,7 +86,7 @@ final class DeclarationCommands {
       }
       send(api, files, Map.of("fingerprint", difference.fingerprint()));
       if (differs) {
-        options.say("Applied.");
+        options.printText("Applied.");
         RetentionWarnings.print(options, api);
       }
     }
@@ -111,18 +111,19 @@ final class DeclarationCommands {
 
     private void show(Difference difference) {
       for (Difference.Change change : difference.changes()) {
-        options.say(String.join(" ", change.action(), change.section(), change.name()).strip());
-        change.details().forEach(line -> options.say("    " + line));
+        options.printText(
+            String.join(" ", change.action(), change.section(), change.name()).strip());
+        change.details().forEach(line -> options.printText("    " + line));
       }
-      difference.warnings().forEach(warning -> options.say("Warning: " + warning));
+      difference.warnings().forEach(warning -> options.printText("Warning: " + warning));
       if (difference.adopted() > 0) {
-        options.say(
+        options.printText(
             "Existing entries that these files manage once applied: " + difference.adopted());
       }
       if (!difference.restart().isEmpty()) {
-        options.say("Needs a restart: " + String.join(", ", difference.restart()));
+        options.printText("Needs a restart: " + String.join(", ", difference.restart()));
       }
-      options.tell(
+      options.printResult(
           Json.MAPPER.valueToTree(difference),
           differs ? "Changes: " + difference.changes().size() : "No difference.");
     }

@@ -63,7 +63,7 @@ final class DeclarationFiles {
     return field;
   }
 
-  private IOException wrong(String field, String problem) {
+  private IOException invalidField(String field, String problem) {
     return new IOException(placeOf(field) + " " + problem);
   }
 
@@ -127,7 +127,7 @@ final class DeclarationFiles {
               && (before.isObject()
                   || before.isArray() && (prefix.isEmpty() || prefix.equals("groups.")));
       if (before != null && !isExtended) {
-        throw wrong(prefix + name, "is also declared in " + first);
+        throw invalidField(prefix + name, "is also declared in " + first);
       }
       into.set(name, value(parser, file, prefix + name, before));
     }
@@ -137,11 +137,12 @@ final class DeclarationFiles {
   private JsonNode value(YAMLParser parser, Path file, String field, @Nullable JsonNode before)
       throws IOException {
     if (parser.isCurrentAlias()) {
-      throw wrong(field, "is a YAML alias; write the value again");
+      throw invalidField(field, "is a YAML alias; write the value again");
     }
     String tag = parser.getRawTag();
     if (tag != null && tag.startsWith("!")) {
-      throw wrong(field, "has a YAML tag; use from-file or from-env, or put the value in quotes");
+      throw invalidField(
+          field, "has a YAML tag; use from-file or from-env, or put the value in quotes");
     }
     if (parser.currentToken() == JsonToken.START_OBJECT) {
       ObjectNode fields = before instanceof ObjectNode earlier ? earlier : all.objectNode();
@@ -159,7 +160,7 @@ final class DeclarationFiles {
     }
     if (field.matches(".*(password|secret|token|key|value)")
         && parser.getString().matches("(.* )?\\$(\\{[A-Z_].*}|[A-Z]+_[A-Z_]+)")) {
-      throw wrong(
+      throw invalidField(
           field, "looks like a variable, but variables are not expanded; write { from-env: NAME }");
     }
     return parser.currentToken() == JsonToken.VALUE_NULL
@@ -185,7 +186,7 @@ final class DeclarationFiles {
       String name = fields.get("from-env").asString("");
       String value = environment.getOrDefault(name, "");
       if (value.isEmpty()) {
-        throw wrong(field, "needs the variable " + name + ", which is empty or not set");
+        throw invalidField(field, "needs the variable " + name + ", which is empty or not set");
       }
       return all.stringNode(value);
     }
@@ -195,7 +196,7 @@ final class DeclarationFiles {
               SavedText.secretIn(file.resolveSibling(fields.get("from-file").asString(""))))
           : fields;
     } catch (IOException e) {
-      throw wrong(field, "cannot be read: " + e.getMessage());
+      throw invalidField(field, "cannot be read: " + e.getMessage());
     }
   }
 
@@ -204,16 +205,16 @@ final class DeclarationFiles {
   private void addGroups() throws IOException {
     JsonNode groups = requireNonNullElse(all.remove("groups"), all.objectNode());
     if (!groups.isObject() || !groups.valueStream().allMatch(JsonNode::isArray)) {
-      throw wrong("groups", "must have a list of users for each name, like staff: [ann]");
+      throw invalidField("groups", "must have a list of users for each name, like staff: [ann]");
     }
     for (Map.Entry<String, JsonNode> group : groups.properties()) {
       for (JsonNode member : group.getValue()) {
         if (!(all.path("users").path(member.asString("")) instanceof ObjectNode user)) {
-          throw wrong(
+          throw invalidField(
               "groups." + group.getKey(), "has " + member + ", who is not declared in users");
         }
         if (user.hasNonNull("groups") && !user.get("groups").isArray()) {
-          throw wrong("users." + member.asString() + ".groups", "must be a list");
+          throw invalidField("users." + member.asString() + ".groups", "must be a list");
         }
         user.withArrayProperty("groups").add(group.getKey());
       }

@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
     mixinStandardHelpOptions = true,
     description = "Lists client IDs that are connected, have disconnected or were refused.")
 final class DeviceCommands implements Callable<Integer> {
-  private static final String ONE = "/api/v1/devices/{}";
+  private static final String DEVICE_PATH = "/api/v1/devices/{}";
 
   @Mixin ApiOptions options = new ApiOptions();
 
@@ -66,7 +66,8 @@ final class DeviceCommands implements Callable<Integer> {
     return apiOptions.run(
         api -> {
           ObjectNode device =
-              api.call("GET", ApiClient.path(ONE, Map.of(), clientId), null, ObjectNode.class);
+              api.call(
+                  "GET", ApiClient.path(DEVICE_PATH, Map.of(), clientId), null, ObjectNode.class);
           if (apiOptions.json) {
             apiOptions.print(device);
             return;
@@ -114,7 +115,7 @@ final class DeviceCommands implements Callable<Integer> {
   private static void section(
       ApiOptions apiOptions, String title, JsonNode rows, String... columns) {
     if (!rows.isEmpty()) {
-      apiOptions.say("\n" + title + ":");
+      apiOptions.printText("\n" + title + ":");
       apiOptions.print(rows.isArray() ? rows : Json.MAPPER.createArrayNode().add(rows), columns);
     }
   }
@@ -129,8 +130,8 @@ final class DeviceCommands implements Callable<Integer> {
       throws IOException {
     return apiOptions.run(
         api -> {
-          api.call("DELETE", ApiClient.path(ONE, Map.of(), clientId), null);
-          apiOptions.say("forgotten");
+          api.call("DELETE", ApiClient.path(DEVICE_PATH, Map.of(), clientId), null);
+          apiOptions.printText("forgotten");
         });
   }
 }

@@ -17,21 +17,22 @@ final class EmptyQuery {
   static String reason(ApiClient api, String measurement, String field, HistoryCommands.Tags tags)
       throws IOException {
     JsonNode all = Lists.all(api, HistoryCommands.PATH + "measurements", Map.of());
-    List<String> names = texts(all.valueStream().map(item -> item.get("name")));
+    List<String> names = distinctStrings(all.valueStream().map(item -> item.get("name")));
     if (!names.contains(measurement)) {
-      return lacks("the history", "measurement", measurement, names);
+      return describeMissing("the history", "measurement", measurement, names);
     }
     JsonNode found = all.get(names.indexOf(measurement));
     List<String> fields =
-        texts(Stream.of("fields", "textFields").flatMap(kind -> found.get(kind).valueStream()));
+        distinctStrings(
+            Stream.of("fields", "textFields").flatMap(kind -> found.get(kind).valueStream()));
     if (!fields.contains(field)) {
-      return lacks(measurement, "field", field, fields);
+      return describeMissing(measurement, "field", field, fields);
     }
-    List<String> known = texts(found.get("tags").valueStream());
+    List<String> known = distinctStrings(found.get("tags").valueStream());
     for (String tag : tags.tags) {
       String name = tag.split(":", 2)[0];
       if (!known.contains(name)) {
-        return lacks(measurement, "tag", name, known);
+        return describeMissing(measurement, "tag", name, known);
       }
     }
     String series = tags.addTo(HistoryCommands.PATH + "series");
@@ -41,11 +42,12 @@ final class EmptyQuery {
             .formatted(measurement);
   }
 
-  private static List<String> texts(Stream<JsonNode> nodes) {
+  private static List<String> distinctStrings(Stream<JsonNode> nodes) {
     return nodes.map(JsonNode::asString).distinct().toList();
   }
 
-  private static String lacks(String owner, String kind, String requested, List<String> known) {
+  private static String describeMissing(
+      String owner, String kind, String requested, List<String> known) {
     // Devices choose these names, so remove control characters before printing them.
     String listed =
         known.stream().limit(NAMES_MAX).collect(Collectors.joining(", ")).replaceAll("\\p{C}", "?");

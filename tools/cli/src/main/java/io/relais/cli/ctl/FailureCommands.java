@@ -60,7 +60,7 @@ final class FailureCommands {
       return options.run(
           api -> {
             api.call("POST", path(command, Map.of("count", count), name), null);
-            options.say(
+            options.printText(
                 "skipping; `relais ctl %s failures %s` shows what is dropped"
                     .formatted(command.parent().name(), name));
           });

@@ -60,14 +60,14 @@ final class GenerateUsers implements Callable<Integer> {
 
   private List<String> usernames() {
     if (!options.json && names.stream().anyMatch(name -> name.matches("(?s)\\s*[-=+@].*"))) {
-      throw options.wrong(
+      throw options.usageError(
           "A spreadsheet would run a name that begins with =, +, - or @ as a formula. Use --json");
     }
     if (count == null) {
       return names;
     }
     if (count < 1 || count > COUNT_MAX || names.size() != 1) {
-      throw options.wrong(
+      throw options.usageError(
           "--count needs a number from 1 to %d and one name, like --count 500 sensor-"
               .formatted(COUNT_MAX));
     }
@@ -82,8 +82,10 @@ final class GenerateUsers implements Callable<Integer> {
       options.print(Json.MAPPER.valueToTree(generated));
       return;
     }
-    options.say("username,password");
-    generated.users().forEach(user -> options.say(cell(user.username()) + "," + user.password()));
+    options.printText("username,password");
+    generated
+        .users()
+        .forEach(user -> options.printText(cell(user.username()) + "," + user.password()));
     generated
         .refusals()
         .forEach(refusal -> options.warn(refusal.username() + ": " + refusal.reason()));

@@ -332,7 +332,8 @@ final class HistoryCommands implements Callable<Integer> {
         && !FileArguments.isStream(output)
         && !name.endsWith(".csv")
         && !name.endsWith(".parquet")) {
-      throw apiOptions.wrong("--output is '" + output + "'; the name must end in .csv or .parquet");
+      throw apiOptions.usageError(
+          "--output is '" + output + "'; the name must end in .csv or .parquet");
     }
     String ending = parquet || name.endsWith(".parquet") ? "parquet" : "csv";
     var format = raw ? Map.of("format", ending, "raw", "true") : Map.of("format", ending);
@@ -344,7 +345,7 @@ final class HistoryCommands implements Callable<Integer> {
                   api.downloadTo(
                       body == null ? "GET" : "POST", ApiClient.path(path, format), body, out));
           if (!FileArguments.isStream(output)) {
-            apiOptions.say("Wrote " + output);
+            apiOptions.printText("Wrote " + output);
           }
         });
   }
@@ -405,7 +406,7 @@ final class HistoryCommands implements Callable<Integer> {
           Path file)
       throws IOException {
     if (!Files.isRegularFile(file)) {
-      throw apiOptions.wrong("'" + file + "' is not a file");
+      throw apiOptions.usageError("'" + file + "' is not a file");
     }
     Map<String, @Nullable Object> query = of(measurement);
     query.put("timeColumn", column);
@@ -419,7 +420,7 @@ final class HistoryCommands implements Callable<Integer> {
     return apiOptions.run(
         api -> {
           if (Files.size(file) > 256 << 20 && !isDatabase(api, measurement)) {
-            throw apiOptions.wrong(
+            throw apiOptions.usageError(
                 "'" + file + "' is not a file of up to 256 MiB; only a database takes larger ones");
           }
           String path = tags.addTo(ApiClient.path(PATH + "import", query));
@@ -430,9 +431,9 @@ final class HistoryCommands implements Callable<Integer> {
             try {
               JsonNode preview = api.upload("POST", path + "&dryRun=true", file);
               ImportPreview.lines(preview.path("reading"))
-                  .forEach(dryRun ? apiOptions::say : apiOptions::warn);
+                  .forEach(dryRun ? apiOptions::printText : apiOptions::warn);
               if (dryRun) {
-                apiOptions.tell(preview, "Would import " + ImportPreview.counts(preview));
+                apiOptions.printResult(preview, "Would import " + ImportPreview.counts(preview));
                 return;
               }
             } catch (ApiFailure e) {
@@ -448,7 +449,7 @@ final class HistoryCommands implements Callable<Integer> {
                 "The history has rejected %s of %s points, wholly or in part; 'relais ctl sinks' says why"
                     .formatted(result.get("rejected"), result.get("points")));
           }
-          apiOptions.tell(result, "Imported " + ImportPreview.counts(result));
+          apiOptions.printResult(result, "Imported " + ImportPreview.counts(result));
         });
   }
 
@@ -508,7 +509,7 @@ final class HistoryCommands implements Callable<Integer> {
       return deleteRange(apiOptions, tags, range, measurement);
     }
     if (all != tags.tags.isEmpty()) {
-      throw apiOptions.wrong("Use either --tag or --all");
+      throw apiOptions.usageError("Use either --tag or --all");
     }
     return apiOptions.run(
         api -> {
@@ -516,14 +517,14 @@ final class HistoryCommands implements Callable<Integer> {
               "DELETE",
               tags.addTo(ApiClient.path(PATH + "measurements/{}", Map.of(), measurement)),
               null);
-          apiOptions.say("deleted");
+          apiOptions.printText("deleted");
         });
   }
 
   private static int deleteRange(
       ApiOptions apiOptions, Tags tags, DeletedRange range, String measurement) throws IOException {
     if (range.from == null || range.to == null) {
-      throw apiOptions.wrong("A time range needs both --from and --to");
+      throw apiOptions.usageError("A time range needs both --from and --to");
     }
     Map<String, @Nullable Object> query = of(measurement);
     query.put("field", range.field);
@@ -540,7 +541,7 @@ final class HistoryCommands implements Callable<Integer> {
                   null,
                   JsonNode.class);
           long summaries = result.get("summaries").longValue();
-          apiOptions.tell(
+          apiOptions.printResult(
               result,
               "%s %s%s from %s to %s%s"
                   .formatted(
@@ -599,7 +600,7 @@ final class HistoryCommands implements Callable<Integer> {
           @Nullable String measurement)
       throws IOException {
     if (Stream.of(measurement != null, all, trustsClock).filter(isGiven -> isGiven).count() != 1) {
-      throw apiOptions.wrong("Give exactly one of MEASUREMENT, --all and --trust-clock");
+      throw apiOptions.usageError("Give exactly one of MEASUREMENT, --all and --trust-clock");
     }
     Map<String, @Nullable Object> query = of(measurement);
     query.put("all", all ? true : null);
@@ -607,7 +608,7 @@ final class HistoryCommands implements Callable<Integer> {
     return apiOptions.run(
         api -> {
           api.call("POST", ApiClient.path(PATH + "expire", query), null);
-          apiOptions.say("Expired history data is now being deleted in the background");
+          apiOptions.printText("Expired history data is now being deleted in the background");
         });
   }
 

@@ -195,7 +195,8 @@ final class InfluxDbCommands implements Callable<Integer> {
           "The counts differ for %d of %d measurements: %.500s. If InfluxDB has more, export and import again. If Relais has more, a writer has sent it further points for the same time range"
               .formatted(different.size(), counts.size(), String.join(", ", different)));
     }
-    options.say("Both servers have %d values in %d measurements".formatted(total, counts.size()));
+    options.printText(
+        "Both servers have %d values in %d measurements".formatted(total, counts.size()));
   }
 
   /// Counts field by field, so that no statement runs into the query timeout.

@@ -62,7 +62,7 @@ final class InsightCommands {
       return apiOptions.run(
           api -> {
             api.call("DELETE", SLOW, null);
-            apiOptions.say("cleared");
+            apiOptions.printText("cleared");
           });
     }
   }
@@ -102,7 +102,7 @@ final class InsightCommands {
           api -> {
             JsonNode created =
                 api.call("POST", COUNTS, new TopicMetricsRequest(filter), JsonNode.class);
-            apiOptions.tell(created, "counting from now on");
+            apiOptions.printResult(created, "counting from now on");
           });
     }
 
@@ -118,7 +118,7 @@ final class InsightCommands {
       return apiOptions.run(
           api -> {
             api.call("DELETE", ApiClient.path(COUNTS + "/{}", Map.of(), filter), null);
-            apiOptions.say("removed");
+            apiOptions.printText("removed");
           });
     }
   }
@@ -179,7 +179,7 @@ final class InsightCommands {
       return apiOptions.run(
           api -> {
             api.call("DELETE", ApiClient.path("/api/v1/delayed/{}", Map.of(), id), null);
-            apiOptions.say("removed");
+            apiOptions.printText("removed");
           });
     }
   }

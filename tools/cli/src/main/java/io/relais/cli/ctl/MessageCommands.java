@@ -84,11 +84,11 @@ final class MessageCommands {
       if (options.json) {
         options.println(data);
       } else if (kind.equals("message")) {
-        options.say(
+        options.printText(
             Printable.line(
                 event.get("topic").stringValue() + " " + event.get("payload").stringValue()));
       } else {
-        options.say(kind + " " + data);
+        options.printText(kind + " " + data);
       }
     }
   }
@@ -133,7 +133,7 @@ final class MessageCommands {
           api -> {
             Map<String, String> query = Map.of(all ? "filter" : "topic", topic);
             api.call("DELETE", ApiClient.path("/api/v1/retained", query), null);
-            apiOptions.say("removed");
+            apiOptions.printText("removed");
           });
     }
   }

@@ -54,7 +54,7 @@ final class QueueCommands {
       return apiOptions.run(
           api -> {
             api.call("DELETE", ApiClient.path("/api/v1/queues/{}", query, name), null);
-            apiOptions.say("deleted");
+            apiOptions.printText("deleted");
           });
     }
   }

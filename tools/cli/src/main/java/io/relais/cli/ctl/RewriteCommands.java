@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
     mixinStandardHelpOptions = true,
     description = "Lists and replaces the rules that rewrite topics.")
 final class RewriteCommands implements Callable<Integer> {
-  private static final String CALL = "/api/v1/rewrite";
+  private static final String PATH = "/api/v1/rewrite";
 
   @Mixin ApiOptions options = new ApiOptions();
 
@@ -23,7 +23,7 @@ final class RewriteCommands implements Callable<Integer> {
     return options.run(
         api ->
             options.print(
-                api.call("GET", CALL, null, JsonNode.class),
+                api.call("GET", PATH, null, JsonNode.class),
                 "action",
                 "sourceTopic",
                 "regex",
@@ -42,8 +42,8 @@ final class RewriteCommands implements Callable<Integer> {
     return apiOptions.run(
         api -> {
           JsonNode rules = JsonFile.list(file);
-          api.call("PUT", CALL, rules);
-          apiOptions.say(rules.size() + " rules are in force");
+          api.call("PUT", PATH, rules);
+          apiOptions.printText(rules.size() + " rules are in force");
         });
   }
 }

@@ -158,7 +158,7 @@ final class RuleOptions {
 
   JsonNode json(ApiOptions apiOptions) throws IOException {
     if (filter == null && database == null && file == null) {
-      throw apiOptions.wrong("Add --filter, --database or --file");
+      throw apiOptions.usageError("Add --filter, --database or --file");
     }
     ObjectNode rule = file == null ? Json.MAPPER.createObjectNode() : JsonFile.object(file);
     override(rule, "filter", filter);
@@ -206,7 +206,7 @@ final class RuleOptions {
     } else if (topic != null) {
       rule.set("republish", given);
     } else if (!given.isEmpty()) {
-      throw apiOptions.wrong("Add --republish TOPIC");
+      throw apiOptions.usageError("Add --republish TOPIC");
     }
     if (topic != null && file == null && to == null) {
       rule.putArray("to");

@@ -38,7 +38,8 @@ public final class RunningNode {
     return url != null;
   }
 
-  public void ask(CommandSpec command, Consumer<LoginTime> onLoginTime, Consumer<String> onWarning)
+  public void query(
+      CommandSpec command, Consumer<LoginTime> onLoginTime, Consumer<String> onWarning)
       throws IOException {
     var apiOptions = new ApiOptions();
     apiOptions.command = command;

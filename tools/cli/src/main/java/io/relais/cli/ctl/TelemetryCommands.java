@@ -107,7 +107,7 @@ final class TelemetryCommands implements Callable<Integer> {
     return apiOptions.run(
         api -> {
           api.call("PUT", path(name), rule);
-          apiOptions.say("saved");
+          apiOptions.printText("saved");
           RetentionWarnings.print(apiOptions, api);
         });
   }
@@ -123,7 +123,7 @@ final class TelemetryCommands implements Callable<Integer> {
     return apiOptions.run(
         api -> {
           api.call("DELETE", path(name), null);
-          apiOptions.say("removed");
+          apiOptions.printText("removed");
         });
   }
 
@@ -215,7 +215,7 @@ final class TelemetryCommands implements Callable<Integer> {
           @Nullable List<String> no)
       throws IOException {
     if (topics.size() != 1 && topics.size() != payloads.size()) {
-      throw apiOptions.wrong("Give one topic for all payloads, or one for each");
+      throw apiOptions.usageError("Give one topic for all payloads, or one for each");
     }
     List<RuleSamples.Sample> messages =
         IntStream.range(0, payloads.size())

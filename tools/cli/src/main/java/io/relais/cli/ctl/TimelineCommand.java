@@ -54,7 +54,7 @@ final class TimelineCommand implements Callable<Integer> {
           if (options.json) {
             options.print(entries);
           } else {
-            entries.forEach(entry -> options.say(line(entry)));
+            entries.forEach(entry -> options.printText(line(entry)));
           }
         });
   }

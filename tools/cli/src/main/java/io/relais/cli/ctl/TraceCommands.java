@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
     description = "Lists, starts, stops, downloads and removes traces.")
 final class TraceCommands implements Callable<Integer> {
   private static final String ALL = "/api/v1/traces";
-  private static final String ONE = ALL + "/{}";
+  private static final String TRACE_PATH = ALL + "/{}";
 
   @Mixin ApiOptions options = new ApiOptions();
 
@@ -89,7 +89,7 @@ final class TraceCommands implements Callable<Integer> {
     return apiOptions.run(
         api -> {
           JsonNode created = api.call("POST", ALL, request, JsonNode.class);
-          apiOptions.tell(
+          apiOptions.printResult(
               created,
               "recording for %d s; download it with: relais ctl traces download %s"
                   .formatted(created.get("seconds").intValue(), name));
@@ -118,7 +118,8 @@ final class TraceCommands implements Callable<Integer> {
           FileArguments.write(
               to,
               out ->
-                  api.downloadTo("GET", ApiClient.path(ONE + "/download", query, name), null, out));
+                  api.downloadTo(
+                      "GET", ApiClient.path(TRACE_PATH + "/download", query, name), null, out));
           apiOptions.printFileSize(to);
         });
   }
@@ -134,8 +135,12 @@ final class TraceCommands implements Callable<Integer> {
     return apiOptions.run(
         api -> {
           JsonNode ended =
-              api.call("POST", ApiClient.path(ONE + "/stop", Map.of(), name), null, JsonNode.class);
-          apiOptions.tell(
+              api.call(
+                  "POST",
+                  ApiClient.path(TRACE_PATH + "/stop", Map.of(), name),
+                  null,
+                  JsonNode.class);
+          apiOptions.printResult(
               ended, "stopped, with %,d entries".formatted(ended.get("entries").longValue()));
         });
   }
@@ -150,8 +155,8 @@ final class TraceCommands implements Callable<Integer> {
       throws IOException {
     return apiOptions.run(
         api -> {
-          api.call("DELETE", ApiClient.path(ONE, Map.of(), name), null);
-          apiOptions.say("removed");
+          api.call("DELETE", ApiClient.path(TRACE_PATH, Map.of(), name), null);
+          apiOptions.printText("removed");
         });
   }
 }

@@ -69,7 +69,7 @@ public final class DoctorCommand implements Callable<Integer> {
           .forEach(this::warn);
     }
     if (node.isGiven()) {
-      node.ask(spec, time -> print(judge(time)), this::warn);
+      node.query(spec, time -> print(judge(time)), this::warn);
     }
     return findings.stream().anyMatch(Doctor.Finding::isProblem) ? 1 : 0;
   }

@@ -64,11 +64,11 @@ import tools.jackson.databind.node.ObjectNode;
       "  relais manager create --group paris --provider scaleway --install"
     })
 public final class ManagerCommand implements Callable<Integer> {
-  private static final String PACKAGE_IS =
+  private static final String PACKAGE_HELP =
       "An archive or image from 'relais package'. Default: this program.";
   private static final String EMQX_SIGN_IN =
       "Sign in as admin with the password public. EMQX then asks for a new one.";
-  private static final String ALL_IS = "Instance names. Default: all instances.";
+  private static final String INSTANCES_HELP = "Instance names. Default: all instances.";
 
   private static final String IF_MISTYPED =
       "\nIf a host is mistyped, run the same command with the right host.";
@@ -203,7 +203,7 @@ public final class ManagerCommand implements Callable<Integer> {
       description = "Installs another version, one node at a time. Rolls back on failure.")
   void upgrade(
       @Mixin ChangeOptions options,
-      @Option(names = "--package", paramLabel = "FILE", description = PACKAGE_IS)
+      @Option(names = "--package", paramLabel = "FILE", description = PACKAGE_HELP)
           @Nullable Path file)
       throws IOException {
     change(
@@ -287,7 +287,7 @@ public final class ManagerCommand implements Callable<Integer> {
   @Command(mixinStandardHelpOptions = true, description = "Starts instances.")
   void start(
       @Mixin ChangeOptions options,
-      @Parameters(arity = "0..*", paramLabel = "INSTANCE", description = ALL_IS)
+      @Parameters(arity = "0..*", paramLabel = "INSTANCE", description = INSTANCES_HELP)
           @Nullable List<String> names)
       throws IOException {
     change(
@@ -301,7 +301,7 @@ public final class ManagerCommand implements Callable<Integer> {
   @Command(mixinStandardHelpOptions = true, description = "Stops instances and keeps their data.")
   void stop(
       @Mixin ChangeOptions options,
-      @Parameters(arity = "0..*", paramLabel = "INSTANCE", description = ALL_IS)
+      @Parameters(arity = "0..*", paramLabel = "INSTANCE", description = INSTANCES_HELP)
           @Nullable List<String> names)
       throws IOException {
     change(
@@ -315,7 +315,7 @@ public final class ManagerCommand implements Callable<Integer> {
   @Command(mixinStandardHelpOptions = true, description = "Restarts instances, one at a time.")
   void restart(
       @Mixin ChangeOptions options,
-      @Parameters(arity = "0..*", paramLabel = "INSTANCE", description = ALL_IS)
+      @Parameters(arity = "0..*", paramLabel = "INSTANCE", description = INSTANCES_HELP)
           @Nullable List<String> names)
       throws IOException {
     change(
@@ -485,7 +485,7 @@ public final class ManagerCommand implements Callable<Integer> {
         table(List.of(status));
         adviseOnOutage(group, status);
         print("\nThe group's file is " + option.files().file());
-        nameAuthority(group.group(), option.files());
+        printCaFile(group.group(), option.files());
       }
       boolean isHealthy =
           status.instances().stream()
@@ -528,7 +528,7 @@ public final class ManagerCommand implements Callable<Integer> {
       if (url.getScheme().equals("https")) {
         describeDashboard(group.group(), option.files());
       }
-      if (!Browser.opens(url)) {
+      if (!Browser.tryOpen(url)) {
         print(
             "Cannot start a browser with "
                 + Browser.program()
@@ -571,7 +571,7 @@ public final class ManagerCommand implements Callable<Integer> {
   @Command(mixinStandardHelpOptions = true, description = "Prints the logs of instances.")
   void logs(
       @Mixin GroupOption option,
-      @Parameters(arity = "0..*", paramLabel = "INSTANCE", description = ALL_IS)
+      @Parameters(arity = "0..*", paramLabel = "INSTANCE", description = INSTANCES_HELP)
           @Nullable List<String> names,
       @Option(
               names = {"-n", "--lines"},
@@ -594,7 +594,7 @@ public final class ManagerCommand implements Callable<Integer> {
       description = "Runs a command on all hosts: relais manager run -- df -h")
   void run(
       @Mixin GroupOption option,
-      @Option(names = "--on", split = ",", paramLabel = "INSTANCE", description = ALL_IS)
+      @Option(names = "--on", split = ",", paramLabel = "INSTANCE", description = INSTANCES_HELP)
           @Nullable List<String> names,
       @Option(names = "--sudo", description = "Run as root on remote hosts.") boolean sudo,
       @Parameters(
@@ -682,7 +682,7 @@ public final class ManagerCommand implements Callable<Integer> {
   private void summarize(ManagedGroup group, ChangeOptions options) throws IOException {
     show(group, options);
     if (!options.dryRun) {
-      nameAuthority(group.group(), options.group.files());
+      printCaFile(group.group(), options.group.files());
       describeDashboard(group.group(), options.group.files());
     }
     String password = options.dryRun ? null : group.firstPasswordOnce();
@@ -710,7 +710,7 @@ public final class ManagerCommand implements Callable<Integer> {
         });
   }
 
-  private void nameAuthority(Group group, GroupFiles files) {
+  private void printCaFile(Group group, GroupFiles files) {
     if (group.instances().stream().anyMatch(group::hasTls)) {
       print("For TLS, devices must trust " + files.devicesAuthority());
     }

@@ -108,7 +108,7 @@ final class NewGroup {
         new Group(
             provider(),
             terraform(),
-            Objects.requireNonNullElse(software, Group.usualSoftware(provider(), image)),
+            Objects.requireNonNullElse(software, Group.defaultSoftware(provider(), image)),
             image,
             null,
             dockerVersion,
@@ -169,7 +169,7 @@ final class NewGroup {
   /// Defaults to both TLS and plain ports where the provider would default to TLS, because scripts
   /// that predate `--devices` expect the plain ports too.
   private Group.@Nullable Devices devices() {
-    return devices == null && Group.usualDevices(provider(), image) != null
+    return devices == null && Group.defaultDevices(provider(), image) != null
         ? Group.Devices.BOTH
         : devices;
   }

@@ -50,9 +50,9 @@ final class Terminal implements Dialog {
   }
 
   @Override
-  public synchronized void begins(String step) {
+  public synchronized void stepStarted(String step) {
     if (shows == Shows.PLAN) {
-      tell("%3d. %s".formatted(++done, step));
+      report("%3d. %s".formatted(++done, step));
     } else if (shows == Shows.PROGRESS) {
       running.add(step);
       print("");
@@ -60,10 +60,10 @@ final class Terminal implements Dialog {
   }
 
   @Override
-  public synchronized void ended(String step, boolean succeeded, Duration took) {
+  public synchronized void stepEnded(String step, boolean succeeded, Duration took) {
     if (running.remove(step)) {
       done += succeeded ? 1 : 0;
-      tell(
+      report(
           String.format(
               Locale.ROOT,
               "%-6s %s (%.1f s)",
@@ -74,18 +74,18 @@ final class Terminal implements Dialog {
   }
 
   @Override
-  public synchronized void tell(String line) {
+  public synchronized void report(String line) {
     print(line + "\n");
   }
 
   @Override
   public boolean approves(List<String> plan) {
-    tell("\n" + String.join("\n", plan) + "\n");
+    report("\n" + String.join("\n", plan) + "\n");
     if (!mayAsk) {
       return true;
     }
     if (console == null) {
-      tell("Without a terminal, confirm this plan with --yes.");
+      report("Without a terminal, confirm this plan with --yes.");
       return false;
     }
     return String.valueOf(console.readLine("Apply this plan? [y/N] ")).strip().matches("(?i)y|yes");
@@ -95,7 +95,7 @@ final class Terminal implements Dialog {
   /// not appear below that line.
   synchronized void endWith(String line) {
     running.clear();
-    tell(line);
+    report(line);
     hasEnded = true;
   }
 

@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
         "Starts three nodes on this machine and shows what they can do. Stop them with Ctrl-C.")
 public final class TryCommand implements Callable<Integer> {
   private static final int NODES = 3;
-  private static final int AWAY_SECONDS = 10;
+  private static final int DOWNTIME_SECONDS = 10;
   private static final int UNPRIVILEGED_PORT_MIN = 1024;
 
   /// The dashboard of the last node must still have a valid port.
@@ -246,13 +246,13 @@ public final class TryCommand implements Callable<Integer> {
   private void restart(ManagedGroup group, List<String> gone)
       throws IOException, InterruptedException {
     gone.forEach(
-        name -> print("%s is down. It restarts in %d seconds.".formatted(name, AWAY_SECONDS)));
+        name -> print("%s is down. It restarts in %d seconds.".formatted(name, DOWNTIME_SECONDS)));
     print(
         2 * gone.size() < NODES
             ? "The others continue, and no acknowledged message is lost."
             : "Without a majority, the cluster refuses new clients. No acknowledged message is lost.",
         "");
-    TimeUnit.SECONDS.sleep(AWAY_SECONDS);
+    TimeUnit.SECONDS.sleep(DOWNTIME_SECONDS);
     List<String> all = findProcesses(group); // more nodes may be down by now
     group.start(all);
     findProcesses(group);

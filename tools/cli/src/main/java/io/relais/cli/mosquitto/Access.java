@@ -70,7 +70,7 @@ final class Access {
     Line passwords = listener.option("password_file");
     Line acl = listener.option("acl_file");
     if (acl != null && !aclFiles.containsKey(acl.path())) {
-      aclFiles.put(acl.path(), closed(AccessFile.rules(acl, report)));
+      aclFiles.put(acl.path(), withSystemTopicsDenied(AccessFile.rules(acl, report)));
     }
     List<AccessRule> rules = acl == null ? null : aclFiles.get(acl.path());
     if (acl != null
@@ -101,7 +101,7 @@ final class Access {
       known =
           new Guard(
               report.file(name, plugin.passwordFile(), file, "its users"),
-              closed(plugin.rules()),
+              withSystemTopicsDenied(plugin.rules()),
               plugin.holdsBack());
       report.note(
           file,
@@ -114,7 +114,7 @@ final class Access {
 
   /// Appends rules that deny subscriptions to `$SYS` and `$events`. Without such rules, Relais lets
   /// clients on its own machine read these topics.
-  private static List<AccessRule> closed(List<AccessRule> rules) {
+  private static List<AccessRule> withSystemTopicsDenied(List<AccessRule> rules) {
     List<AccessRule> all = new ArrayList<>(rules);
     all.add(AccessRule.deny("subscribe", "$SYS/#"));
     all.add(AccessRule.deny("subscribe", "$events/#"));

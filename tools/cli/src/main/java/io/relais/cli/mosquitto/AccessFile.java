@@ -33,7 +33,7 @@ final class AccessFile {
         case "user" -> user = access.user(line);
         case "topic" -> access.add(line, user);
         case "pattern" -> access.add(line, null);
-        default -> throw line.wrong("is neither user nor topic nor pattern");
+        default -> throw line.error("is neither user nor topic nor pattern");
       }
     }
     List<AccessRule> rules = new ArrayList<>(access.denied);
@@ -45,7 +45,7 @@ final class AccessFile {
 
   private String user(Line line) throws IOException {
     if (line.value().isEmpty()) {
-      throw line.wrong("needs a name");
+      throw line.error("needs a name");
     }
     if (line.isGarbled()) {
       report.note(line, "is not UTF-8 text, so no client has this name");
@@ -66,13 +66,13 @@ final class AccessFile {
           case "write" -> "publish";
           case "readwrite", "deny" -> "all";
           default ->
-              throw line.wrong(
+              throw line.error(
                   "has several words, so it must begin with read, write, readwrite or deny, not '%s'"
                       .formatted(parts[0]));
         };
     String problem = Topics.problemWithFilter(filter);
     if (problem != null) {
-      throw line.wrong(
+      throw line.error(
           "'%s' is not a valid topic filter: %s%s"
               .formatted(
                   filter, problem, filter.contains(" #") ? ". A comment needs its own line" : ""));

@@ -112,7 +112,7 @@ final class BridgeSection {
       numbers.put(stem, number);
     }
     if (!name.equals(connection.value())) {
-      say("is named " + name + " in Relais");
+      noteOnBridge("is named " + name + " in Relais");
     }
     return name;
   }
@@ -160,7 +160,7 @@ final class BridgeSection {
           "ca",
           report.file(
               "bridge-" + name + "-ca.crt",
-              authorities(folder),
+              caCertificates(folder),
               folder,
               "a copy of its CA certificates"));
     } else if (folder != null) {
@@ -168,7 +168,7 @@ final class BridgeSection {
     }
     if (flag("bridge_insecure", false) && tls) {
       bridge.put("check-host-name", false);
-      say("does NOT check the host name, as in mosquitto");
+      noteOnBridge("does NOT check the host name, as in mosquitto");
     }
     Line alpn = unused.remove("bridge_alpn");
     if (alpn != null && tls && alpn.firstWord().matches("[!-~]{1,255}")) {
@@ -188,11 +188,11 @@ final class BridgeSection {
         && !addresses.stream()
             .allMatch(address -> address.matches("(localhost|127(\\.\\d+){3}|\\[::1]):\\d+"))) {
       bridge.put("insecure", true);
-      say("is not encrypted, as in mosquitto, so it gets insecure: true");
+      noteOnBridge("is not encrypted, as in mosquitto, so it gets insecure: true");
     }
   }
 
-  private static String authorities(Line folder) throws IOException {
+  private static String caCertificates(Line folder) throws IOException {
     return TlsFile.readHashed(folder.path()).stream()
         .map(file -> SavedText.lenient(file.bytes()))
         .collect(Collectors.joining("\n"));
@@ -231,7 +231,7 @@ final class BridgeSection {
     Line given = unused.remove("remote_clientid");
     String id = given == null ? hostName() + "." + connection.value() : given.value();
     bridge.put("client-id", id);
-    say(
+    noteOnBridge(
         "uses the client ID %s, like mosquitto%s. Stop mosquitto first, or the two disconnect each other"
             .formatted(id, given == null ? " on this machine" : ""));
     return id;
@@ -251,7 +251,7 @@ final class BridgeSection {
     Line password = unused.remove("remote_password");
     for (Line line : Arrays.asList(user, password)) {
       if (line != null && line.isGarbled()) {
-        throw line.wrong("is not UTF-8 text; save the file as UTF-8");
+        throw line.error("is not UTF-8 text; save the file as UTF-8");
       }
     }
     if (user != null) {
@@ -272,7 +272,7 @@ final class BridgeSection {
       bridge.put("clean-session", true);
     }
     if (flag("local_cleansession", clean)) {
-      say(
+      noteOnBridge(
           "has a clean local session, but Relais always queues outgoing QoS 1 and 2 messages while the"
               + " bridge is down");
     }
@@ -307,7 +307,7 @@ final class BridgeSection {
 
     unused.remove("round_robin");
     if (addresses.size() > 1) {
-      say(
+      noteOnBridge(
           "tries its addresses in order each time, and uses the first that responds, regardless of round_robin");
     }
     unused.forEach((key, line) -> note(line, LEFT_OUT.getOrDefault(key, "has no counterpart")));
@@ -333,7 +333,7 @@ final class BridgeSection {
     return line == null ? defaultValue : line.integer();
   }
 
-  private void say(String text) {
+  private void noteOnBridge(String text) {
     note(connection, connection.value() + " " + text);
   }
 

@@ -45,11 +45,11 @@ final class DynamicSecurity {
     try {
       root = Json.MAPPER.readTree(SavedText.lenient(named.namedFile(BYTES_MAX)));
       if (!root.isObject()) {
-        throw named.wrong(named.path() + " does not contain a JSON object");
+        throw named.error(named.path() + " does not contain a JSON object");
       }
       convert();
     } catch (JacksonException e) { // do not pass on its message, which quotes the file's content
-      throw named.wrong(
+      throw named.error(
           "%s is not the JSON that the plugin writes%s"
               .formatted(
                   named.path(),
@@ -239,7 +239,7 @@ final class DynamicSecurity {
       filter = filter.replaceFirst("^\\$share/[^/]+/", "");
     }
     if (Topics.problemWithFilter(filter) != null) {
-      throw named.wrong(
+      throw named.error(
           "has '%s' in the role %s, which is not a valid topic filter".formatted(filter, role));
     }
     // mosquitto 2.1 substitutes %u and %c, and is also the first version that writes changeIndex to
@@ -310,7 +310,7 @@ final class DynamicSecurity {
   private void count(int more) throws IOException {
     steps += more;
     if (steps > STEPS_MAX) {
-      throw named.wrong(
+      throw named.error(
           "gives its users more than 1,000,000 role entries, which is too many for a configuration");
     }
   }

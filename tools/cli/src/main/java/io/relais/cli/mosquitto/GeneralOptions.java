@@ -181,7 +181,7 @@ final class GeneralOptions {
   private static long hours(Line line) throws IOException {
     Matcher written = Pattern.compile("(\\d{1,9})\\s*([hdwmy])").matcher(line.value());
     if (!written.lookingAt()) {
-      throw line.wrong("is '" + line.firstWord() + "'; write a duration like 14d");
+      throw line.error("is '" + line.firstWord() + "'; write a duration like 14d");
     }
     return Long.parseLong(written.group(1))
         * switch (written.group(2)) {

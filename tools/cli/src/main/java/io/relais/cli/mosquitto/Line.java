@@ -56,7 +56,7 @@ record Line(Path file, int number, String key, String value) {
   String choice(String... words) throws IOException {
     String word = firstWord().toLowerCase(Locale.ROOT);
     if (!List.of(words).contains(word)) {
-      throw wrong("is '%s'; write %s".formatted(firstWord(), String.join(" or ", words)));
+      throw error("is '%s'; write %s".formatted(firstWord(), String.join(" or ", words)));
     }
     return word;
   }
@@ -66,7 +66,7 @@ record Line(Path file, int number, String key, String value) {
   long integer() throws IOException {
     Matcher digits = INTEGER.matcher(value);
     if (!digits.lookingAt()) {
-      throw wrong("is '%s'; write a number".formatted(firstWord()));
+      throw error("is '%s'; write a number".formatted(firstWord()));
     }
     return Long.parseLong(digits.group());
   }
@@ -75,7 +75,7 @@ record Line(Path file, int number, String key, String value) {
   /// whole value is the name of an existing file.
   Path path() throws IOException {
     if (words().isEmpty()) {
-      throw wrong("needs a path");
+      throw error("needs a path");
     }
     try {
       Matcher comment = COMMENT.matcher(value);
@@ -83,7 +83,7 @@ record Line(Path file, int number, String key, String value) {
           ? Path.of(value.substring(0, comment.start()).strip())
           : Path.of(value);
     } catch (InvalidPathException e) {
-      throw wrong("is not a valid path: " + e.getReason());
+      throw error("is not a valid path: " + e.getReason());
     }
   }
 
@@ -91,16 +91,16 @@ record Line(Path file, int number, String key, String value) {
   byte[] namedFile(int bytesMax) throws IOException {
     Path named = path();
     if (!Files.isReadable(named)) {
-      throw wrong(named + " cannot be read" + why(named));
+      throw error(named + " cannot be read" + unreadableReason(named));
     }
     return content(named, bytesMax);
   }
 
-  private static String why(Path unreadable) {
+  private static String unreadableReason(Path unreadable) {
     return Files.notExists(unreadable) ? ": it does not exist" : " by this user";
   }
 
-  IOException wrong(String text) {
+  IOException error(String text) {
     return new IOException(note(text).toString());
   }
 
@@ -127,7 +127,8 @@ record Line(Path file, int number, String key, String value) {
         found.forEach(included::add);
       } catch (IOException e) {
         throw new IOException(
-            line.where() + ": include_dir " + folder + " cannot be read" + why(folder), e);
+            line.where() + ": include_dir " + folder + " cannot be read" + unreadableReason(folder),
+            e);
       }
       includedFiles += included.size();
       if (includedFiles > FILES_MAX) {

@@ -193,7 +193,7 @@ final class ListenerSection {
             ? word("bind_address", "")
             : line.words().size() > 1 ? line.words().get(1) : "";
     if (withPort != null && (port < 0 || port > 65_535 || port == 0 && host.isEmpty())) {
-      throw withPort.wrong("needs a port from 1 to 65535, or 0 and the path of a socket");
+      throw withPort.error("needs a port from 1 to 65535, or 0 and the path of a socket");
     }
     if (port == 0) {
       entry.put("bind", host);
@@ -219,7 +219,7 @@ final class ListenerSection {
     Line device = option("bind_interface");
     if (device != null) {
       if (device.words().isEmpty()) {
-        throw device.wrong("needs the name of an interface");
+        throw device.error("needs the name of an interface");
       }
       entry.put("bind-interface", device.firstWord());
     }

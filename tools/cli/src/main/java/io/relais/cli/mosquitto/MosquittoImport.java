@@ -23,7 +23,7 @@ public final class MosquittoImport {
 
   private static final int LISTENERS_MAX = 64;
 
-  private static final Map<String, String> OTHER_NAMES =
+  private static final Map<String, String> ALIASES =
       Map.of(
           "auth_plugin",
           "plugin",
@@ -36,14 +36,14 @@ public final class MosquittoImport {
 
   /// Matches options that may restrict access, including misspelled options and options of later
   /// mosquitto versions.
-  private static final Pattern PROTECTS =
+  private static final Pattern SECURITY_OPTION =
       Pattern.compile(
           "acl|anon|auth|accept|allow|deny|requ|cert|^ca|crl|^key|pass|psk|tls|plugin|proxy|bind|listen|mount|prefix|^use_");
 
   private final Path file;
   private final Report report;
   private final GeneralOptions general;
-  private final ListenerSection standard = new ListenerSection(null);
+  private final ListenerSection defaultListener = new ListenerSection(null);
   private final List<ListenerSection> listeners = new ArrayList<>();
   private final List<BridgeSection> connections = new ArrayList<>();
   private String idPrefix = "";
@@ -64,7 +64,7 @@ public final class MosquittoImport {
   }
 
   private Imported run() throws IOException {
-    sort(Line.all(file));
+    assignLines(Line.all(file));
     Map<String, Object> root = new LinkedHashMap<>();
     general.addStoreTo(root);
     var access = new Access(report, idPrefix);
@@ -92,7 +92,7 @@ public final class MosquittoImport {
   }
 
   /// Assigns each line to its listener, its bridge or the general options.
-  private void sort(List<Line> lines) throws IOException {
+  private void assignLines(List<Line> lines) throws IOException {
     boolean perListener = false;
     for (Line line : lines) {
       perListener |= line.key().equals("per_listener_settings") && line.flag();
@@ -108,17 +108,17 @@ public final class MosquittoImport {
       boolean isAccessOption = ListenerSection.ACCESS_OPTIONS.contains(key);
       if (key.equals("listener")) {
         if (listeners.size() == LISTENERS_MAX) {
-          throw line.wrong("is one too many: Relais supports up to " + LISTENERS_MAX);
+          throw line.error("is one too many: Relais supports up to " + LISTENERS_MAX);
         }
         listeners.add(new ListenerSection(line));
         current.put(line.file(), listeners.getLast());
       } else if (key.equals("port") || key.equals("bind_address")) {
-        standard.add(key, line);
-        current.putIfAbsent(line.file(), standard);
+        defaultListener.add(key, line);
+        current.putIfAbsent(line.file(), defaultListener);
       } else if (isAccessOption && !perListener) {
         shared.add(line);
       } else if (isAccessOption || ListenerSection.OPTIONS.contains(key)) {
-        current.getOrDefault(line.file(), standard).add(key, line);
+        current.getOrDefault(line.file(), defaultListener).add(key, line);
         if (!current.containsKey(line.file()) && !listeners.isEmpty()) {
           strays.put(line, listeners.getLast());
         }
@@ -129,13 +129,13 @@ public final class MosquittoImport {
       } else if (GeneralOptions.has(key)) {
         general.add(key, line);
       } else {
-        sortOther(line, obstacles);
+        assignOtherLine(line, obstacles);
       }
     }
-    if (standard.hasAddress() || listeners.isEmpty()) {
-      listeners.addFirst(standard);
+    if (defaultListener.hasAddress() || listeners.isEmpty()) {
+      listeners.addFirst(defaultListener);
     } else {
-      standard
+      defaultListener
           .options()
           .forEach(
               line ->
@@ -152,11 +152,11 @@ public final class MosquittoImport {
   }
 
   private static String key(Line line) {
-    return OTHER_NAMES.getOrDefault(line.key(), line.key());
+    return ALIASES.getOrDefault(line.key(), line.key());
   }
 
   /// @param obstacles receives the line if it prevents the import of all listeners
-  private void sortOther(Line line, Map<Line, String> obstacles) throws IOException {
+  private void assignOtherLine(Line line, Map<Line, String> obstacles) throws IOException {
     String key = line.key();
     if (key.indexOf('\uFFFD') >= 0) {
       throw new IOException(line.file() + " is not UTF-8 text in line " + line.number());
@@ -179,12 +179,12 @@ public final class MosquittoImport {
       if (idPrefix.contains("*") || AccessRule.hasPlaceholder(idPrefix)) {
         obstacles.put(line, "contains *, %u or %c, which mean something else in an access rule");
       }
-    } else if (PROTECTS.matcher(key).find() || meant(key).isPresent()) {
+    } else if (SECURITY_OPTION.matcher(key).find() || nearestKnownOption(key).isPresent()) {
       if (obstacles.size() < LISTENERS_MAX) {
         obstacles.put(
             line,
             "is not an option of mosquitto 2.0, and may be meant to keep clients out; "
-                + meant(key)
+                + nearestKnownOption(key)
                     .map(near -> "perhaps it should be " + near)
                     .orElse("correct or remove it"));
       }
@@ -193,7 +193,7 @@ public final class MosquittoImport {
     }
   }
 
-  private static Optional<String> meant(String key) {
+  private static Optional<String> nearestKnownOption(String key) {
     List<String> known = new ArrayList<>(ListenerSection.OPTIONS);
     known.addAll(ListenerSection.ACCESS_OPTIONS);
     known.addAll(List.of("listener", "bind_address", "include_dir", "per_listener_settings"));
@@ -204,7 +204,7 @@ public final class MosquittoImport {
   /// Handles an option that has no listener before it in its file. mosquitto versions differ in
   /// whether such an option applies to the last listener of an earlier file.
   private static void onStray(Line line, ListenerSection before) {
-    if (PROTECTS.matcher(line.key()).find() && !line.key().contains("anonymous")) {
+    if (SECURITY_OPTION.matcher(line.key()).find() && !line.key().contains("anonymous")) {
       before.obstruct(
           line, "has no listener before it in its file; move it below the listener it applies to");
     }

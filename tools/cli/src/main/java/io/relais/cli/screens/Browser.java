@@ -16,7 +16,7 @@ public final class Browser {
   /// Opens `url` in the browser.
   ///
   /// @return whether the browser program could be started
-  public static boolean opens(URI url) {
+  public static boolean tryOpen(URI url) {
     try {
       new ProcessBuilder(program(), url.toString())
           .redirectOutput(ProcessBuilder.Redirect.DISCARD)

@@ -28,7 +28,7 @@ final class Dialogs {
   private static final int ANSWER_CHARS_MAX = 2_000;
 
   /// Thrown when the user presses Esc or chooses to go back. The innermost menu catches it.
-  static final class Back extends RuntimeException {}
+  static final class BackException extends RuntimeException {}
 
   interface Action {
     void run() throws IOException;
@@ -58,31 +58,31 @@ final class Dialogs {
     this.tty = tty;
   }
 
-  String say(Text text, Object... arguments) {
+  String translate(Text text, Object... arguments) {
     return text.in(language).formatted(arguments);
   }
 
   /// Replaces the `relais manager` commands in a message with the labels of the corresponding menu
   /// entries.
-  String withEntries(String message) {
+  String withMenuLabels(String message) {
     return Pattern.compile(
             "`relais manager (install|apply|start|remove|destroy|logs|restore|recover)`")
         .matcher(message)
         .replaceAll(
             found ->
                 "'"
-                    + say(
+                    + translate(
                         Text.valueOf(
                             found.group(1).replace("apply", "install").toUpperCase(Locale.ROOT)))
                     + "'");
   }
 
   List<Row> rows(Text text, Object... arguments) {
-    return Row.of(say(text, arguments), Style.PLAIN);
+    return Row.of(translate(text, arguments), Style.PLAIN);
   }
 
   <T> Choice<T> choice(Text label, T value) {
-    return new Choice<>(new Row(say(label)), value);
+    return new Choice<>(new Row(translate(label)), value);
   }
 
   /// Shows a menu and runs the entry that the user chooses.
@@ -93,7 +93,7 @@ final class Dialogs {
       Action chosen = choose(current);
       attempt(current.get().title, chosen);
       return chosen != LEAVE;
-    } catch (Back _) {
+    } catch (BackException _) {
       return false;
     }
   }
@@ -104,9 +104,9 @@ final class Dialogs {
       try {
         action.run();
       } catch (IOException | InvalidInputException e) {
-        choose(title, Row.of(withEntries(Progress.message(e)), Style.BAD), List.of(Text.BACK));
+        choose(title, Row.of(withMenuLabels(Progress.message(e)), Style.BAD), List.of(Text.BACK));
       }
-    } catch (Back _) {
+    } catch (BackException _) {
       // The user went back, so return to the caller's screen.
     }
   }
@@ -132,14 +132,14 @@ final class Dialogs {
                 : new Row("  " + row.text(), row.style()));
       }
       String keys =
-          say(Text.KEYS_CHOOSE) + (count > room ? "  " + (selected + 1) + "/" + count : "");
+          translate(Text.KEYS_CHOOSE) + (count > room ? "  " + (selected + 1) + "/" + count : "");
       switch (show(page.title, page.text, page.showsEnd, below, keys)) {
         case Tty.UP -> selected--;
         case Tty.DOWN -> selected++;
         case Tty.ENTER -> {
           return page.choices.get(selected).value;
         }
-        case Tty.ESCAPE -> throw new Back();
+        case Tty.ESCAPE -> throw new BackException();
         default -> {}
       }
     }
@@ -156,7 +156,7 @@ final class Dialogs {
                     true,
                     answers.stream().map(answer -> choice(answer, answer)).toList()));
     if (chosen == Text.BACK) {
-      throw new Back();
+      throw new BackException();
     }
     return chosen;
   }
@@ -168,7 +168,7 @@ final class Dialogs {
         () ->
             new Page<>(
                 title, text, false, List.of(choice(Text.CANCEL, false), choice(yes, true))))) {
-      throw new Back();
+      throw new BackException();
     }
   }
 
@@ -198,7 +198,7 @@ final class Dialogs {
             given ->
                 (given.isEmpty() ? !isNeeded : file(given).exists())
                     ? null
-                    : say(Text.NO_SUCH_FILE, given));
+                    : translate(Text.NO_SUCH_FILE, given));
     return answer.isEmpty() ? null : file(answer).toPath().toAbsolutePath().normalize();
   }
 
@@ -220,12 +220,12 @@ final class Dialogs {
       String line = prompt + (isSecret ? "*".repeat(typed.length()) : typed) + "_";
       var field =
           new Row(line.substring(Math.max(0, line.length() - tty.size().columns())), Style.STRONG);
-      String key = show(title, text, true, List.of(field), say(Text.KEYS_ASK));
+      String key = show(title, text, true, List.of(field), translate(Text.KEYS_ASK));
       switch (key) {
         case Tty.ENTER -> {
           return typed;
         }
-        case Tty.ESCAPE -> throw new Back();
+        case Tty.ESCAPE -> throw new BackException();
         case Tty.BACKSPACE -> typed = typed.replaceFirst(".$", "");
         case Tty.CTRL_U -> typed = "";
         default -> typed += key.matches("\\P{Cc}") && typed.length() < ANSWER_CHARS_MAX ? key : "";
@@ -238,12 +238,17 @@ final class Dialogs {
       throws IOException {
     scrolled = 0;
     List<Row> below =
-        mayLeave ? List.of(new Row("> " + say(Text.BACK), Style.SELECTED)) : List.of();
+        mayLeave ? List.of(new Row("> " + translate(Text.BACK), Style.SELECTED)) : List.of();
     while (!until.getAsBoolean()) {
       String key =
-          show(title, text.get(), true, below, say(mayLeave ? Text.KEYS_CHOOSE : Text.KEYS_WAIT));
+          show(
+              title,
+              text.get(),
+              true,
+              below,
+              translate(mayLeave ? Text.KEYS_CHOOSE : Text.KEYS_WAIT));
       if (mayLeave && (key.equals(Tty.ENTER) || key.equals(Tty.ESCAPE))) {
-        throw new Back();
+        throw new BackException();
       }
     }
   }
@@ -269,7 +274,7 @@ final class Dialogs {
     if (!all.isEmpty()) {
       screen.add(
           new Row(
-              hidden == 0 ? "" : say(Text.KEYS_SCROLL, first + 1, first + room, all.size()),
+              hidden == 0 ? "" : translate(Text.KEYS_SCROLL, first + 1, first + room, all.size()),
               Style.TITLE));
     }
     screen.addAll(below);

@@ -55,7 +55,7 @@ record Form(Dialogs dialogs, String title) {
       T answer = question.ask();
       try {
         return rest.with(answer);
-      } catch (Dialogs.Back _) {
+      } catch (Dialogs.BackException _) {
         // Ask again.
       }
     }
@@ -105,7 +105,7 @@ record Form(Dialogs dialogs, String title) {
                 var _ = group.withDashboard(Group.Dashboard.HTTPS, words(typed));
                 return null;
               } catch (InvalidInputException _) {
-                return dialogs.say(Text.WRONG_NETWORKS);
+                return dialogs.translate(Text.WRONG_NETWORKS);
               }
             }));
   }
@@ -121,9 +121,9 @@ record Form(Dialogs dialogs, String title) {
 
   private @Nullable String mistake(Home home, String name) {
     try {
-      return new GroupFiles(home, name).exists() ? dialogs.say(Text.NAME_TAKEN) : null;
+      return new GroupFiles(home, name).exists() ? dialogs.translate(Text.NAME_TAKEN) : null;
     } catch (InvalidInputException _) {
-      return dialogs.say(Text.WRONG_NAME);
+      return dialogs.translate(Text.WRONG_NAME);
     }
   }
 
@@ -135,7 +135,7 @@ record Form(Dialogs dialogs, String title) {
             switch (where) {
               case SCALEWAY -> scaleway(rest);
               case SSH -> ssh(rest);
-              case TERRAFORM -> ownModule(rest);
+              case TERRAFORM -> customModule(rest);
               default -> rest.with(Group.local(List.of()));
             });
   }
@@ -156,7 +156,7 @@ record Form(Dialogs dialogs, String title) {
         key -> step(() -> remote(Group.Provider.SSH, null, key.orElse(null)), rest));
   }
 
-  private Answers ownModule(Rest<Group, Answers> rest) throws IOException {
+  private Answers customModule(Rest<Group, Answers> rest) throws IOException {
     return step(
         () -> String.valueOf(dialogs.askPath(title, Text.ASK_MODULE, true)),
         module ->
@@ -173,7 +173,7 @@ record Form(Dialogs dialogs, String title) {
   }
 
   /// Prompts for new values of the Terraform variables that can still be changed.
-  ObjectNode changed(Group group) throws IOException {
+  ObjectNode askChangedVariables(Group group) throws IOException {
     if (group.provider() != Group.Provider.SCALEWAY) {
       return variables();
     }
@@ -205,7 +205,7 @@ record Form(Dialogs dialogs, String title) {
             given ->
                 words(given).stream().allMatch(word -> word.contains("="))
                     ? null
-                    : dialogs.say(Text.WRONG_VARIABLES));
+                    : dialogs.translate(Text.WRONG_VARIABLES));
     ObjectNode variables = Json.MAPPER.createObjectNode();
     words(line).stream()
         .map(word -> word.split("=", 2))
@@ -229,7 +229,7 @@ record Form(Dialogs dialogs, String title) {
         null,
         key == null ? List.of() : List.of("-i", key.toString()),
         null,
-        Group.usualDevices(provider, IMAGES.get(software)),
+        Group.defaultDevices(provider, IMAGES.get(software)),
         null,
         null,
         null,
@@ -249,7 +249,7 @@ record Form(Dialogs dialogs, String title) {
                   title,
                   group.image() == null ? Text.ASK_HOSTS : Text.ASK_HOST,
                   "",
-                  hosts -> words(hosts).isEmpty() ? dialogs.say(Text.NO_HOSTS) : null)));
+                  hosts -> words(hosts).isEmpty() ? dialogs.translate(Text.NO_HOSTS) : null)));
     }
     if (group.image() != null) {
       return new Machines(1, List.of());

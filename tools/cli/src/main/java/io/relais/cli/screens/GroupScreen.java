@@ -2,7 +2,7 @@ package io.relais.cli.screens;
 
 import io.relais.cli.ctl.PassphraseOption;
 import io.relais.cli.screens.Dialogs.Action;
-import io.relais.cli.screens.Dialogs.Back;
+import io.relais.cli.screens.Dialogs.BackException;
 import io.relais.cli.screens.Dialogs.Choice;
 import io.relais.cli.screens.Dialogs.Page;
 import io.relais.cli.screens.Progress.Kind;
@@ -116,9 +116,9 @@ final class GroupScreen {
   /// Returns the header row, followed by one row per instance.
   private List<Row> table(List<GroupStatus.Entry> instances) {
     List<List<String>> cells =
-        Stream.concat(Stream.of(head()), instances.stream().map(this::cells)).toList();
+        Stream.concat(Stream.of(header()), instances.stream().map(this::cells)).toList();
     String format =
-        IntStream.range(0, head().size())
+        IntStream.range(0, header().size())
             .mapToObj(
                 i ->
                     "%-"
@@ -134,8 +134,8 @@ final class GroupScreen {
         .toList();
   }
 
-  private List<String> head() {
-    return List.of(dialogs.say(Text.COLUMNS).split(","));
+  private List<String> header() {
+    return List.of(dialogs.translate(Text.COLUMNS).split(","));
   }
 
   private List<String> cells(GroupStatus.Entry instance) {
@@ -162,16 +162,17 @@ final class GroupScreen {
     Choice<Action> upgrade = dialogs.choice(Text.UPGRADE, this::upgrade);
     List<Choice<Action>> choices =
         Stream.<Choice<Action>>of(
-                dialogs.choice(entrance(), () -> dashboard(name)),
+                dialogs.choice(dashboardLabel(), () -> dashboard(name)),
                 dialogs.choice(Text.LOGS, () -> logs(name)),
                 dialogs.choice(Text.SHELL, () -> shell(name)),
                 dialogs.choice(
                     Text.START, () -> change(name, Text.START, (group, _) -> group.start(only))),
                 dialogs.choice(
-                    Text.STOP, () -> disturb(name, Text.STOP, (group, _) -> group.stop(only))),
+                    Text.STOP,
+                    () -> confirmAndChange(name, Text.STOP, (group, _) -> group.stop(only))),
                 dialogs.choice(
                     Text.RESTART,
-                    () -> disturb(name, Text.RESTART, (group, _) -> group.restart(only))),
+                    () -> confirmAndChange(name, Text.RESTART, (group, _) -> group.restart(only))),
                 upgrade,
                 dialogs.choice(Text.REMOVE, () -> remove(name)),
                 dialogs.choice(Text.BACK, Dialogs.LEAVE))
@@ -195,15 +196,15 @@ final class GroupScreen {
     List<Row> rows = new ArrayList<>();
     for (GroupStatus.Entry instance : status().instances()) {
       if (instance.name().equals(name)) {
-        for (int i = 1; i < head().size(); i++) {
+        for (int i = 1; i < header().size(); i++) {
           rows.add(
               new Row(
-                  "%-10s %s".formatted(head().get(i), cells(instance).get(i)),
+                  "%-10s %s".formatted(header().get(i), cells(instance).get(i)),
                   i == 1 ? style(instance.state()) : Style.PLAIN));
         }
         rows.addAll(
             Row.of(
-                dialogs.withEntries(Objects.requireNonNullElse(instance.problem(), "")),
+                dialogs.withMenuLabels(Objects.requireNonNullElse(instance.problem(), "")),
                 Style.BAD));
       }
     }
@@ -213,7 +214,7 @@ final class GroupScreen {
 
   // ---- read-only actions
 
-  private Text entrance() throws IOException {
+  private Text dashboardLabel() throws IOException {
     return files.read().otherBroker() == OtherBroker.MOSQUITTO ? Text.PASSWORD : Text.DASHBOARD;
   }
 
@@ -227,13 +228,13 @@ final class GroupScreen {
   }
 
   private void dashboard(String name) throws IOException {
-    String title = title(name, entrance());
-    if (entrance() == Text.PASSWORD) {
+    String title = title(name, dashboardLabel());
+    if (dashboardLabel() == Text.PASSWORD) {
       dialogs.choose(
           title, dialogs.rows(Text.NO_DASHBOARD, firstPassword()), List.of(Text.CONTINUE));
       return;
     }
-    Instance instance = find(name).orElseThrow(Back::new);
+    Instance instance = find(name).orElseThrow(BackException::new);
     ManagedGroup tunnel = tunnels.computeIfAbsent(instance, _ -> openQuietly());
     URI url;
     try {
@@ -244,7 +245,7 @@ final class GroupScreen {
       throw e;
     }
     List<Row> text =
-        new ArrayList<>(dialogs.rows(Browser.opens(url) ? Text.BROWSER : Text.NO_BROWSER, url));
+        new ArrayList<>(dialogs.rows(Browser.tryOpen(url) ? Text.BROWSER : Text.NO_BROWSER, url));
     if (instance.host() != null) {
       text.addAll(dialogs.rows(Text.TUNNEL));
     }
@@ -279,7 +280,7 @@ final class GroupScreen {
   }
 
   private void shell(String name) throws IOException {
-    tty.giveBack(dialogs.say(Text.IN_SHELL, name));
+    tty.giveBack(dialogs.translate(Text.IN_SHELL, name));
     try (ManagedGroup group = openQuietly()) {
       var _ = group.shell(List.of(name));
     } finally {
@@ -380,7 +381,7 @@ final class GroupScreen {
     passwords.clear();
   }
 
-  private void disturb(String name, Text action, Change change) throws IOException {
+  private void confirmAndChange(String name, Text action, Change change) throws IOException {
     dialogs.confirm(title(name, action), dialogs.rows(Text.DISCONNECTS, name), action);
     change(name, action, change);
   }
@@ -408,7 +409,8 @@ final class GroupScreen {
     // create more.
     List<Row> done = job.make(action == Text.ADD ? Text.INSTALL : action);
     done.addAll(networkAddress(instances().getFirst()));
-    if (dialogs.choose(job.title, done, List.of(entrance(), Text.CONTINUE)) != Text.CONTINUE) {
+    if (dialogs.choose(job.title, done, List.of(dashboardLabel(), Text.CONTINUE))
+        != Text.CONTINUE) {
       dashboard(instances().getFirst().name());
     }
   }
@@ -426,11 +428,11 @@ final class GroupScreen {
 
     /// @param resume the menu entry with which the user can resume the change after Ctrl-C
     List<Row> make(Text resume) throws IOException {
-      unfinished = dialogs.say(Text.INTERRUPTED, files.name(), dialogs.say(resume));
+      unfinished = dialogs.translate(Text.INTERRUPTED, files.name(), dialogs.translate(resume));
       try {
         List<Row> rows = run(Kind.CHANGE);
         closeTunnelsExcept(instances());
-        rows.addAll(Row.of(dialogs.say(Text.FINISHED), Style.GOOD));
+        rows.addAll(Row.of(dialogs.translate(Text.FINISHED), Style.GOOD));
         return rows;
       } finally {
         unfinished = "";
@@ -453,16 +455,16 @@ final class GroupScreen {
                 }
               });
         } catch (IOException e) {
-          progress.add(dialogs.say(Text.FAILED), Style.PLAIN);
+          progress.add(dialogs.translate(Text.FAILED), Style.PLAIN);
           if (kind == Kind.CHANGE && Files.exists(files.log())) {
-            progress.add(dialogs.say(Text.LOG_FILE, files.log()), Style.PLAIN);
+            progress.add(dialogs.translate(Text.LOG_FILE, files.log()), Style.PLAIN);
           }
-          askHowToGoOn(progress.rows(), Progress.message(e));
+          askHowToContinue(progress.rows(), Progress.message(e));
         }
       }
     }
 
-    private void askHowToGoOn(List<Row> rows, String failure) throws IOException {
+    private void askHowToContinue(List<Row> rows, String failure) throws IOException {
       List<Text> choices = new ArrayList<>(List.of(Text.RETRY, Text.BACK));
       if (failure.contains("add --force")) {
         choices.add(failure.contains("gone for good") ? Text.FORCE : Text.CONTINUE_ANYWAY);
@@ -482,7 +484,7 @@ final class GroupScreen {
       Text choice = dialogs.choose(title, rows, choices);
       if (choice == Text.OTHER_MACHINES) {
         try (ManagedGroup group = openQuietly()) {
-          group.setVariables(new Form(dialogs, title).changed(group.group()));
+          group.setVariables(new Form(dialogs, title).askChangedVariables(group.group()));
         }
       }
       remedies =
@@ -501,7 +503,7 @@ final class GroupScreen {
   // ---- helpers for all menu entries
 
   private String title(String subject, Text action) {
-    return subject + " | " + dialogs.say(action);
+    return subject + " | " + dialogs.translate(action);
   }
 
   private Progress progress(String title, Kind kind) {

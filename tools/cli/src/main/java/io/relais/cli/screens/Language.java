@@ -10,10 +10,10 @@ enum Language {
   FRENCH("Français"),
   SPANISH("Español");
 
-  final String ownName;
+  final String nativeName;
 
   Language(String nativeName) {
-    this.ownName = nativeName;
+    this.nativeName = nativeName;
   }
 
   /// Reads the locale directly from the environment variables, because Java ignores a locale that

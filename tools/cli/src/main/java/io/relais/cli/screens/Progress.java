@@ -1,7 +1,7 @@
 package io.relais.cli.screens;
 
 import io.relais.api.ApiFailure;
-import io.relais.cli.screens.Dialogs.Back;
+import io.relais.cli.screens.Dialogs.BackException;
 import io.relais.cli.screens.Tty.Row;
 import io.relais.cli.screens.Tty.Style;
 import io.relais.manager.group.Dialog;
@@ -50,9 +50,9 @@ final class Progress implements Dialog {
   private final Map<Text, String> passwords;
   private final Map<Text, Optional<String>> answers = new ConcurrentHashMap<>();
   // at most one per thread
-  private final Queue<FutureTask<?>> questions = new ConcurrentLinkedQueue<>();
+  private final Queue<FutureTask<?>> pendingPrompts = new ConcurrentLinkedQueue<>();
   private final Deque<Row> rows = new ArrayDeque<>();
-  private final Map<String, Long> begunNanos = new LinkedHashMap<>();
+  private final Map<String, Long> startNanosByStep = new LinkedHashMap<>();
   private int planned;
   private volatile boolean isShown;
 
@@ -73,8 +73,11 @@ final class Progress implements Dialog {
     try {
       while (!task.isDone()) {
         dialogs.follow(
-            title, this::current, kind == Kind.LOOK, () -> task.isDone() || !questions.isEmpty());
-        Optional.ofNullable(questions.poll()).ifPresent(FutureTask::run);
+            title,
+            this::current,
+            kind == Kind.LOOK,
+            () -> task.isDone() || !pendingPrompts.isEmpty());
+        Optional.ofNullable(pendingPrompts.poll()).ifPresent(FutureTask::run);
       }
     } finally {
       isShown = false;
@@ -88,14 +91,14 @@ final class Progress implements Dialog {
     passwords.clear();
     Throwable failure = task.exceptionNow();
     if (failure instanceof PlanDeclinedException) {
-      throw new Back();
+      throw new BackException();
     }
     if (!(failure instanceof IOException
         || failure instanceof ApiFailure
         || failure instanceof InvalidInputException)) {
       throw new IllegalStateException(title + " has failed", failure);
     }
-    add("\n" + dialogs.withEntries(message(failure)), Style.BAD);
+    add("\n" + dialogs.withMenuLabels(message(failure)), Style.BAD);
     throw new IOException(message(failure), failure);
   }
 
@@ -113,7 +116,7 @@ final class Progress implements Dialog {
 
   private synchronized List<Row> current() {
     List<Row> all = rows();
-    begunNanos.forEach(
+    startNanosByStep.forEach(
         (step, startNanos) ->
             all.add(
                 new Row(
@@ -134,25 +137,25 @@ final class Progress implements Dialog {
   }
 
   @Override
-  public synchronized void begins(String step) {
+  public synchronized void stepStarted(String step) {
     if (kind == Kind.PLAN) {
       add("%3s. %s".formatted(++planned, Phrases.in(dialogs.language, step)), Style.PLAIN);
     } else {
-      begunNanos.put(step, System.nanoTime());
+      startNanosByStep.put(step, System.nanoTime());
     }
   }
 
   @Override
-  public synchronized void ended(String step, boolean succeeded, Duration took) {
-    if (begunNanos.remove(step) != null) {
+  public synchronized void stepEnded(String step, boolean succeeded, Duration took) {
+    if (startNanosByStep.remove(step) != null) {
       add(
-          line(dialogs.say(succeeded ? Text.STEP_DONE : Text.STEP_FAILED), step, took),
+          line(dialogs.translate(succeeded ? Text.STEP_DONE : Text.STEP_FAILED), step, took),
           succeeded ? Style.PLAIN : Style.BAD);
     }
   }
 
   @Override
-  public void tell(String line) {
+  public void report(String line) {
     add(
         kind == Kind.LOOK ? line : Phrases.in(dialogs.language, line),
         line.startsWith("warning: ") ? Style.WARNING : Style.PLAIN);
@@ -199,13 +202,13 @@ final class Progress implements Dialog {
   /// Runs a dialog on the UI thread and waits for the result, which is empty if the user goes back.
   private <T> Optional<T> ask(Callable<T> dialog) {
     var prompt = new FutureTask<>(dialog);
-    questions.add(prompt);
+    pendingPrompts.add(prompt);
     try {
       return Optional.of(prompt.get());
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException e) {
-      if (!(e.getCause() instanceof Back)) {
+      if (!(e.getCause() instanceof BackException)) {
         throw new IllegalStateException("Cannot ask the user", e);
       }
     }

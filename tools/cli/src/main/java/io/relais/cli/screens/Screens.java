@@ -55,7 +55,7 @@ public final class Screens {
     choices.add(dialogs.choice(Text.NEW_GROUP, this::create));
     choices.add(new Choice<>(new Row("Language / Langue / Idioma"), this::chooseLanguage));
     choices.add(dialogs.choice(Text.QUIT, Dialogs.LEAVE));
-    return new Page<>(dialogs.say(Text.GROUPS), dialogs.rows(hint), false, choices);
+    return new Page<>(dialogs.translate(Text.GROUPS), dialogs.rows(hint), false, choices);
   }
 
   private GroupScreen screen(GroupFiles files) {
@@ -63,17 +63,17 @@ public final class Screens {
   }
 
   private void create() throws IOException {
-    Form.Answers given = new Form(dialogs, dialogs.say(Text.NEW_GROUP)).all(home);
+    Form.Answers given = new Form(dialogs, dialogs.translate(Text.NEW_GROUP)).all(home);
     screen(given.files()).create(given.group(), given.machines());
   }
 
   private void chooseLanguage() throws IOException {
     List<Choice<Language>> all =
         Stream.of(Language.values())
-            .map(language -> new Choice<>(new Row(language.ownName), language))
+            .map(language -> new Choice<>(new Row(language.nativeName), language))
             .toList();
     dialogs.language =
-        dialogs.choose(() -> new Page<>(dialogs.say(Text.LANGUAGE), List.of(), false, all));
+        dialogs.choose(() -> new Page<>(dialogs.translate(Text.LANGUAGE), List.of(), false, all));
   }
 
   private synchronized void end() {

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class BenchCommandTest {
   @Test
-  void connections_are_as_many_as_the_process_may_open_files() {
+  void the_number_of_connections_is_limited_by_the_open_file_limit() {
     assertThat(BenchCommand.problemWithFiles(850, 1_000, 50)).isNull();
     assertThat(BenchCommand.problemWithFiles(851, 1_000, 50))
         .contains(

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FlowTest {
   @Test
-  void in_order_nothing_is_missing() {
+  void messages_in_order_have_no_gaps_duplicates_or_reordering() {
     Flow flow = new Flow(0);
 
     for (long s = 0; s < 1_000; s++) {
@@ -40,7 +40,7 @@ class FlowTest {
   }
 
   @Test
-  void a_second_time_is_a_duplicate_before_and_after_the_gap_closes() {
+  void a_repeated_message_is_a_duplicate_before_and_after_the_gap_closes() {
     Flow flow = new Flow(0);
     flow.onMessage(2);
 
@@ -77,7 +77,7 @@ class FlowTest {
   }
 
   @Test
-  void a_leap_over_more_than_the_window_is_as_much_loss_as_it_leaves_out() {
+  void a_jump_beyond_the_window_counts_all_skipped_messages_as_lost() {
     Flow flow = new Flow(0);
     flow.onMessage(0);
     flow.onMessage(5);
@@ -89,7 +89,7 @@ class FlowTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void within_the_window_it_equals_a_set(long seed) {
+  void within_the_window_the_counts_match_a_reference_set(long seed) {
     Random random = new Random(seed);
     Flow flow = new Flow(0);
     Set<Long> seen = new HashSet<>();

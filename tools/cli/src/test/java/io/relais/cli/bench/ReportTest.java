@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class ReportTest {
   @Test
-  void loss_fails_a_run_from_qos_1_on_and_duplicates_at_qos_2() {
+  void loss_fails_a_run_at_qos_1_and_2_and_duplicates_fail_it_at_qos_2() {
     assertThat(Report.passes(0, 0, 5, 0, 5)).isTrue();
     assertThat(Report.passes(1, 0, 0, 0, 5)).isTrue();
     assertThat(Report.passes(1, 0, 1, 0, 0)).isFalse();

@@ -16,7 +16,7 @@ class ScheduleTest {
   private final List<Due> released = new ArrayList<>();
 
   @Test
-  void messages_are_due_at_equal_distances_whoever_sends_them() {
+  void messages_are_due_at_equal_intervals_across_all_publishers() {
     Schedule schedule = new Schedule(4, 2, 0, 5);
 
     new Pace(schedule, 0, 1).advance(10 * SECOND_NANOS, this::release);
@@ -31,7 +31,7 @@ class ScheduleTest {
   }
 
   @Test
-  void nothing_comes_before_it_is_due() {
+  void no_message_is_released_before_it_is_due() {
     Pace pace = new Pace(new Schedule(1_000, 1, 0, 3), 0, 1);
 
     assertThat(pace.advance(-1, this::release)).isZero();
@@ -41,7 +41,7 @@ class ScheduleTest {
   }
 
   @Test
-  void after_a_stall_all_comes_with_the_times_at_which_it_was_due() {
+  void after_a_stall_overdue_messages_are_released_with_their_original_due_times() {
     Pace pace = new Pace(new Schedule(1_000, 1, 0, 100), 0, 1);
     pace.advance(0, this::release);
 
@@ -53,7 +53,7 @@ class ScheduleTest {
   }
 
   @Test
-  void a_turn_is_bounded_and_the_next_goes_on_where_it_ended() {
+  void a_turn_is_bounded_and_the_next_continues_where_it_stopped() {
     Pace pace = new Pace(new Schedule(1_000_000, 3, 0, 2_500), 0, 1);
 
     long next = pace.advance(SECOND_NANOS, this::release);

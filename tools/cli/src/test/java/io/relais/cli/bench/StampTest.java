@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class StampTest {
   @Test
-  void what_is_written_is_read() {
+  void all_fields_of_a_stamp_are_read_back_as_written() {
     byte[] payload = new byte[3 + Stamp.BYTES];
 
     Stamp.write(payload, 3, 70_000, 0x1234_5678_9ABC_DEF0L, 1_800_000_000_123_456_789L, -7);

@@ -20,7 +20,8 @@ class ExplanationTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void a_server_of_something_else_is_no_mqtt_server(boolean v5) throws IOException {
+  void a_server_of_another_protocol_is_reported_as_not_speaking_mqtt(boolean v5)
+      throws IOException {
     try (ServerSocket web = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Thread.ofPlatform().daemon().start(() -> refuse(web));
       var builder = MqttClient.builder().serverHost("127.0.0.1").serverPort(web.getLocalPort());
@@ -53,7 +54,7 @@ class ExplanationTest {
   }
 
   @Test
-  void a_server_that_never_answers_is_not_waited_for_and_explained() {
+  void a_connack_timeout_is_explained() {
     var thrown = new IOException("Timeout while waiting for CONNACK");
 
     assertThat(HERE.of(new CompletionException(thrown)))

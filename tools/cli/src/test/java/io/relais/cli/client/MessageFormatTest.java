@@ -99,7 +99,7 @@ class MessageFormatTest {
   }
 
   @Test
-  void a_payload_that_is_not_json_is_complained_about_and_not_printed() {
+  void a_payload_that_is_not_json_is_reported_and_not_printed() {
     var line = printed("<%J>", false, message("not json"));
 
     assertThat(line).isEqualTo("<>");
@@ -107,7 +107,7 @@ class MessageFormatTest {
   }
 
   @Test
-  void bytes_that_are_not_text_stay_whole_in_json() {
+  void a_binary_payload_is_preserved_as_base64_in_json() {
     var binary = Message.of("t", new byte[] {(byte) 0xff, 0}, 0, false);
 
     assertThat(printed("%j", false, binary)).endsWith("\"payload-base64\":\"/wA=\"}");

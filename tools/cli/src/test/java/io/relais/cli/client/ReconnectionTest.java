@@ -22,7 +22,7 @@ class ReconnectionTest {
   private static final int CLEAN_START = 0x02;
 
   @Test
-  void a_client_of_3_1_1_comes_back_with_its_password_and_will() throws Exception {
+  void an_mqtt_3_1_1_client_reconnects_with_its_password_and_will() throws Exception {
     List<byte[]> connects = connects(false);
 
     assertThat(text(connects.getFirst())).contains("alice", "secret", "gone");
@@ -30,7 +30,7 @@ class ReconnectionTest {
   }
 
   @Test
-  void a_client_of_5_comes_back_to_its_session_with_all_that_it_said_before() throws Exception {
+  void an_mqtt_5_client_resumes_its_session_with_the_same_connect_fields() throws Exception {
     List<byte[]> connects =
         connects(true, "-V", "5", "-x", "60", "-D", "connect", "user-property", "line", "seven");
 

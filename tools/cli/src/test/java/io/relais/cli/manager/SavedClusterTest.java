@@ -24,7 +24,7 @@ class SavedClusterTest {
   @TempDir private Path folder;
 
   @Test
-  void a_port_in_use_names_the_command_for_a_new_cluster() throws IOException {
+  void the_error_for_a_port_in_use_suggests_the_command_for_a_new_cluster() throws IOException {
     try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       save(new Instance.Ports(taken.getLocalPort(), 5_101, 5_102, 5_103));
       var command = new TryCommand("test");

@@ -18,7 +18,7 @@ class LineTest {
   }
 
   @Test
-  void the_limit_for_included_files_holds_for_all_folders_together() throws IOException {
+  void the_limit_for_included_files_applies_to_all_folders_together() throws IOException {
     Path file = including("", 1_001);
 
     assertThatThrownBy(() -> Line.all(file))
@@ -26,7 +26,7 @@ class LineTest {
   }
 
   @Test
-  void included_files_have_a_limit_for_their_bytes_together() throws IOException {
+  void the_total_size_of_included_files_is_limited() throws IOException {
     Path file = including("#".repeat(4 << 20), 5);
 
     assertThatThrownBy(() -> Line.all(file))

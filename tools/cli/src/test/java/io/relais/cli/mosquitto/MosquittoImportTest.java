@@ -56,7 +56,8 @@ class MosquittoImportTest {
   }
 
   @Test
-  void a_file_of_a_plant_becomes_listeners_limits_users_and_rules() throws IOException {
+  void a_typical_factory_configuration_becomes_listeners_limits_users_and_rules()
+      throws IOException {
     for (String name : List.of("ca.crt", "server.crt", "server.key", "passwd")) {
       file(name, "");
     }
@@ -170,7 +171,8 @@ class MosquittoImportTest {
   }
 
   @Test
-  void an_empty_file_is_a_broker_for_this_machine_and_a_port_one_for_all() throws IOException {
+  void an_empty_file_listens_on_loopback_and_a_port_option_listens_on_all_interfaces()
+      throws IOException {
     Configuration local = checked(imported("# nothing\n"));
     Configuration open = checked(imported("port 1884\n"));
     Configuration explicit = checked(imported("listener 1885 ::1\nallow_anonymous true\n"));
@@ -222,7 +224,7 @@ class MosquittoImportTest {
   }
 
   @Test
-  void an_access_file_without_a_line_forbids_everything() throws IOException {
+  void an_acl_file_without_rules_forbids_everything() throws IOException {
     file("acl", "# nothing\n");
 
     Configuration configuration = checked(imported("listener 1883\nacl_file DIR/acl\n"));
@@ -233,7 +235,7 @@ class MosquittoImportTest {
   }
 
   @Test
-  void files_of_a_folder_are_included_and_one_that_is_not_there_is_named() throws IOException {
+  void files_of_a_folder_are_included_and_a_missing_file_is_reported() throws IOException {
     Files.createDirectory(folder.resolve("conf.d"));
     file("conf.d/b.conf", "sys_interval 5\n");
     file("conf.d/a.conf", "listener 1890\nmax_topic_alias 5\nno_such_option 1\n");
@@ -446,7 +448,7 @@ class MosquittoImportTest {
         "plugin /usr/lib/go-auth.so",
         "global_plugin a.so"
       })
-  void an_unknown_protection_leaves_the_listener_out(String line) throws IOException {
+  void a_listener_with_an_unknown_security_option_is_left_out(String line) throws IOException {
     Imported imported = imported("listener 1883\nallow_anonymous true\n" + line);
 
     assertThat(imported.leftOut())
@@ -457,7 +459,8 @@ class MosquittoImportTest {
   }
 
   @Test
-  void a_protection_in_another_file_than_its_listener_is_not_guessed() throws IOException {
+  void a_security_option_in_a_different_file_than_its_listener_leaves_the_listener_out()
+      throws IOException {
     Files.createDirectory(folder.resolve("conf.d"));
     file("conf.d/a.conf", "require_certificate true\n");
 
@@ -472,7 +475,7 @@ class MosquittoImportTest {
   }
 
   @Test
-  void files_give_the_same_result_as_windows_saves_them() throws IOException {
+  void files_saved_on_windows_give_the_same_result() throws IOException {
     String conf = "listener 1883\nallow_anonymous true\nacl_file DIR/acl\n";
     file("acl", "user jörg\ntopic read a/#\n");
     String plain = imported(conf).yaml();
@@ -495,7 +498,7 @@ class MosquittoImportTest {
     "2;require_certificate true, CLIENT_CERTIFICATE",
     "2;require_certificate true;use_identity_as_username true, USERNAME_FROM_CN"
   })
-  void a_listener_behind_a_proxy_keeps_what_it_demands(String lines, ProxyTls expected)
+  void a_listener_behind_a_proxy_keeps_its_tls_requirements(String lines, ProxyTls expected)
       throws IOException {
     Imported imported =
         imported("listener 1883\nenable_proxy_protocol " + lines.replace(';', '\n'));

@@ -50,7 +50,7 @@ public final class Cloud {
   private final Group group;
   private final Steps steps;
   private final Path folder;
-  private final JsonNode known;
+  private final JsonNode knownMachines;
   private final TerraformProgram terraform;
   private List<String> names = List.of(); // this and the next fields describe the plan
   private TerraformPlan plan = new TerraformPlan(Json.MAPPER.createObjectNode());
@@ -61,8 +61,8 @@ public final class Cloud {
     this.group = group;
     this.steps = steps;
     folder = files.folder().resolve("terraform");
-    known = CloudMachines.read(files);
-    terraform = new TerraformProgram(folder, steps.surroundings.terraform());
+    knownMachines = CloudMachines.read(files);
+    terraform = new TerraformProgram(folder, steps.environment.terraform());
   }
 
   /// Whether Terraform may have created anything for this group.
@@ -74,8 +74,8 @@ public final class Cloud {
   }
 
   /// Whether this instance had a machine when the command began.
-  public boolean had(String name) {
-    return known.has(name);
+  public boolean hadMachine(String name) {
+    return knownMachines.has(name);
   }
 
   /// Creates a plan with one machine per instance. The plan also deletes the machines that a
@@ -115,7 +115,7 @@ public final class Cloud {
       List<String> machines, boolean destroys, Predicate<String> mayDelete, boolean force)
       throws IOException {
     for (Instance instance : group.instances()) {
-      if (instance.host() != null && !had(instance.name())) {
+      if (instance.host() != null && !hadMachine(instance.name())) {
         giveUp(
             instance.name(),
             instance.address(),
@@ -128,7 +128,7 @@ public final class Cloud {
     String before = Files.exists(configuration()) ? Files.readString(configuration()) : null;
     writeConfiguration(machines);
     if (Files.exists(folder.resolve(".terraform.tfstate.lock.info"))) {
-      steps.dialog.tell(
+      steps.dialog.report(
           "An earlier Terraform run has not finished. If it is still in progress, this run will wait for it.");
     }
     try {
@@ -147,21 +147,21 @@ public final class Cloud {
               terraform.run(
                   _ -> {}, "plan", WAIT_FOR_LOCK, "-out=" + PLAN, "-destroy=" + destroys));
       plan = new TerraformPlan(terraform.json("show", PLAN));
-      for (String name : known.propertyNames()) {
+      for (String name : knownMachines.propertyNames()) {
         check(name, mayDelete, force);
       }
     } finally {
       if (before != null
           // users may run Terraform here by hand, and have not approved this change yet
-          && !known.isEmpty()) {
+          && !knownMachines.isEmpty()) {
         PrivateFile.replace(configuration(), before);
       }
     }
   }
 
   private void check(String name, Predicate<String> mayDelete, boolean force) throws IOException {
-    String address = known.path(name).path("address").asString("");
-    switch (plan.fate(name, CloudMachines.id(known.path(name)))) {
+    String address = knownMachines.path(name).path("address").asString("");
+    switch (plan.fate(name, CloudMachines.id(knownMachines.path(name)))) {
       case KEPT -> {}
       case TAINTED -> lost.add(name);
       case DELETED -> {
@@ -181,7 +181,7 @@ public final class Cloud {
               "may be running, but Terraform's state is missing. Restore it in " + folder,
               mayDelete,
               force);
-        } else if (answers(name)) {
+        } else if (isReachable(name)) {
           giveUp(
               name,
               address,
@@ -210,7 +210,7 @@ public final class Cloud {
                       ? ". Or delete the machine in the cloud's console, and add --force"
                       : ""));
     }
-    steps.dialog.tell(
+    steps.dialog.report(
         "warning: if the machine of %s (%s) still exists, delete it in the cloud's console"
             .formatted(name, address));
   }
@@ -233,17 +233,17 @@ public final class Cloud {
                     "%s gets a new machine. %s"
                         .formatted(
                             name,
-                            lost.size() < known.size()
+                            lost.size() < knownMachines.size()
                                 ? "It will copy the data from the other instances."
                                 : "The data on the old machine is lost, unless you have a backup.")));
     lines.addAll(notes);
-    if (names.stream().anyMatch(name -> !had(name))) {
+    if (names.stream().anyMatch(name -> !hadMachine(name))) {
       lines.add("Then the manager installs the broker on the new machines.");
       lines.add(
           "Your cloud provider charges for machines until you remove them or destroy the group.");
     }
     if (steps.isDry) {
-      lines.forEach(steps.dialog::tell);
+      lines.forEach(steps.dialog::report);
       return;
     }
     lines.add("The whole plan is in " + terraform.output("plan"));
@@ -257,8 +257,8 @@ public final class Cloud {
     return folder.resolve("main.tf.json");
   }
 
-  private boolean answers(String name) {
-    try (Host host = CloudMachines.host(files, group, name, steps.surroundings, () -> null)) {
+  private boolean isReachable(String name) {
+    try (Host host = CloudMachines.host(files, group, name, steps.environment, () -> null)) {
       return host.run(new Script("true", null, Programs.SHORT_TIMEOUT), false, _ -> {}).code() == 0;
     } catch (IOException e) {
       steps.log(name + ": " + e.getMessage());
@@ -316,14 +316,14 @@ public final class Cloud {
     if (group.dashboard() == Group.Dashboard.HTTPS) {
       Scaleway.requireDashboardRule(file);
     }
-    Scaleway.requireCredentials(steps.surroundings.environment());
+    Scaleway.requireCredentials(steps.environment.environment());
     return requireNonNull(file.getParent());
   }
 
   private String publicKey() throws IOException {
     String key = CloudMachines.sshKey(files).toString();
     if (!Files.exists(CloudMachines.sshKey(files))) {
-      if (!known.isEmpty()) {
+      if (!knownMachines.isEmpty()) {
         throw new IOException(
             "The SSH key of the machines is missing. Restore %s. Or create it with ssh-keygen, run this command again, and restart the machines in the cloud's console"
                 .formatted(key));
@@ -348,7 +348,7 @@ public final class Cloud {
 
   private void applyPlan() throws IOException {
     if (!steps.isDry) {
-      PrivateFile.replace(CloudMachines.file(files), known.toPrettyString());
+      PrivateFile.replace(CloudMachines.file(files), knownMachines.toPrettyString());
     }
     Steps.Action apply =
         () ->
@@ -357,7 +357,7 @@ public final class Cloud {
                   if (line.startsWith(TerraformPlan.MODULE)) {
                     String progress = "       " + line.replace(TerraformPlan.MODULE, "");
                     steps.log(progress);
-                    steps.dialog.tell(progress.replaceFirst(" \\[id=[^,]*]$", ""));
+                    steps.dialog.report(progress.replaceFirst(" \\[id=[^,]*]$", ""));
                   }
                 },
                 "apply",
@@ -399,7 +399,7 @@ public final class Cloud {
                   .map(
                       instance ->
                           machines.has(instance.name())
-                              ? on(machines.path(instance.name()), instance)
+                              ? withMachine(machines.path(instance.name()), instance)
                               : instance)
                   .toList());
       PrivateFile.replace(CloudMachines.file(files), machines.toPrettyString());
@@ -409,7 +409,7 @@ public final class Cloud {
     }
   }
 
-  private static Instance on(JsonNode machine, Instance instance) {
+  private static Instance withMachine(JsonNode machine, Instance instance) {
     for (String field : List.of("id", "host", "address")) {
       Group.require(
           !machine.path(field).asString("").isEmpty(),
@@ -440,7 +440,7 @@ public final class Cloud {
         "wait for the machine",
         () -> {
           // After a timeout, the next call reports why the machine does not respond.
-          var _ = steps.await(timeout, () -> answers(node.name()));
+          var _ = steps.await(timeout, () -> isReachable(node.name()));
           node.callLong(
               null, "await_boot", Objects.requireNonNullElse(node.instance.clusterAddress(), ""));
           Home.touch(booted);

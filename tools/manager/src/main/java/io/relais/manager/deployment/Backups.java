@@ -64,14 +64,14 @@ public record Backups(GroupFiles files, Steps steps, Secrets secrets) {
           responding = node;
         }
       } catch (IOException e) {
-        steps.dialog.tell("warning: " + node.name() + ": " + e.getMessage());
+        steps.dialog.report("warning: " + node.name() + ": " + e.getMessage());
       }
     }
     if (responding == null) {
       throw new IOException(
           "No instance responds, so no backup can be made; run `relais manager start` first");
     }
-    steps.dialog.tell(
+    steps.dialog.report(
         "warning: no instance is ready, so the backup of %s may lack the newest data"
             .formatted(responding.name()));
     return responding;
@@ -90,6 +90,6 @@ public record Backups(GroupFiles files, Steps steps, Secrets secrets) {
 
   /// Formats the current time for use in a file name.
   static String timestamp(Steps steps) {
-    return steps.surroundings.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(':', '-');
+    return steps.environment.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(':', '-');
   }
 }

@@ -31,7 +31,7 @@ import tools.jackson.databind.JsonNode;
 ///
 /// Owner: the thread that runs the command.
 public final class Deployment {
-  private static final Duration READS_FILES_EACH = Duration.ofSeconds(3);
+  private static final Duration CERTIFICATE_RELOAD_WAIT = Duration.ofSeconds(3);
 
   private final GroupFiles files;
   private final Group group;
@@ -40,7 +40,7 @@ public final class Deployment {
   private final PackageCache packages;
   private final Secrets secrets;
   private final boolean clustered;
-  private final Map<Installation, Release> wanted = new HashMap<>();
+  private final Map<Installation, Release> desiredReleases = new HashMap<>();
 
   /// @param fleet the instances, whose hosts must already have been surveyed
   public Deployment(
@@ -58,14 +58,15 @@ public final class Deployment {
     this.packages = packages;
     this.secrets = secrets;
     // The last node of a cluster stays in cluster mode, because it has a cluster's data.
-    clustered = fleet.all.size() > 1 || fleet.all.getFirst().seen().clustered();
+    clustered = fleet.all.size() > 1 || fleet.all.getFirst().lastSurvey().clustered();
     for (Installation node : fleet.all) {
-      wanted.put(node, Release.of(group, node.instance, node.base, node.data, clustered, secrets));
+      desiredReleases.put(
+          node, Release.of(group, node.instance, node.base, node.data, clustered, secrets));
     }
   }
 
   Release release(Installation node) {
-    return requireNonNull(wanted.get(node));
+    return requireNonNull(desiredReleases.get(node));
   }
 
   /// Checks that the deployment can proceed, without changing anything.
@@ -87,7 +88,7 @@ public final class Deployment {
             .toList();
     List<Installation> known =
         fleet.all.stream().filter(node -> members.contains(node.name())).toList();
-    List<Installation> wiped = known.stream().filter(node -> !node.seen().joined()).toList();
+    List<Installation> wiped = known.stream().filter(node -> !node.lastSurvey().joined()).toList();
     if (wiped.size() < known.size()
         && 2 * wiped.size() >= members.size()
         && RebuildProgress.read(files) == RebuildProgress.NONE
@@ -100,7 +101,7 @@ public final class Deployment {
 
   public void checkMachines() throws IOException {
     steps.each(
-        fleet.all.stream().filter(node -> !node.seen().isRunning()).toList(),
+        fleet.all.stream().filter(node -> !node.lastSurvey().isRunning()).toList(),
         node -> steps.step(node, "check the machine", () -> checkMachine(node)));
   }
 
@@ -127,13 +128,13 @@ public final class Deployment {
   }
 
   private void checkMachine(Installation node) throws IOException {
-    node.ask("require_free");
+    node.query("require_free");
     List<String> problems = new ArrayList<>();
     for (Doctor.Finding finding : Doctor.check(node.host, release(node).ports(), node.data, true)) {
       if (finding.isProblem()) {
         problems.add(finding.sentence());
       } else if (!finding.fix().isEmpty()) {
-        steps.dialog.tell("warning: " + node.name() + ": " + finding.sentence());
+        steps.dialog.report("warning: " + node.name() + ": " + finding.sentence());
       }
     }
     if (!problems.isEmpty()) {
@@ -160,7 +161,7 @@ public final class Deployment {
     List<Installation> down = new ArrayList<>();
     Map<Installation, String> outdated = new HashMap<>();
     for (Installation node : fleet.all) {
-      if (!node.seen().isRunning() || becomesCluster(node) || isStuck(node)) {
+      if (!node.lastSurvey().isRunning() || becomesCluster(node) || isStuck(node)) {
         down.add(node);
       } else if (!isCurrent(node)) {
         outdated.put(node, release(node).id());
@@ -170,7 +171,7 @@ public final class Deployment {
     fleet.roll(outdated, "restart with " + program() + " and the group's settings");
     steps.each(fleet.all, this::finish);
     if (!outdated.isEmpty() && fleet.all.size() > 1 && group.image() == null) {
-      steps.dialog.tell(
+      steps.dialog.report(
           "The clients may now be spread unevenly over the nodes. To even them out, use Rebalance on the dashboard's Nodes page, or run `relais ctl cluster rebalance --wait`.");
     }
   }
@@ -195,7 +196,8 @@ public final class Deployment {
   void writeCertificates(String stepTitle) throws IOException {
     steps.each(fleet.all, node -> steps.step(node, stepTitle, () -> node.configure(release(node))));
     steps.step(
-        "wait until the nodes have loaded the certificates", () -> steps.pause(READS_FILES_EACH));
+        "wait until the nodes have loaded the certificates",
+        () -> steps.pause(CERTIFICATE_RELOAD_WAIT));
   }
 
   private String program() {
@@ -221,7 +223,7 @@ public final class Deployment {
   /// original backup.
   private void backUp() throws IOException {
     List<Installation> old =
-        fleet.all.stream().filter(node -> !node.seen().good().isEmpty()).toList();
+        fleet.all.stream().filter(node -> !node.lastSurvey().good().isEmpty()).toList();
     if (group.image() != null || old.isEmpty() || !old.stream().allMatch(this::needsBackup)) {
       return;
     }
@@ -229,24 +231,24 @@ public final class Deployment {
       fleet.ensureKey();
       new Backups(files, steps, secrets).takeAutomatic(fleet.anyUp());
     } else if (group.provider() != Group.Provider.LOCAL
-        && old.stream().allMatch(node -> node.seen().process().equals("stopped"))) {
+        && old.stream().allMatch(node -> node.lastSurvey().process().equals("stopped"))) {
       throw new IOException(
           "The group is stopped, so no backup can be made; run `relais manager start` first");
     } else {
-      steps.dialog.tell("warning: no instance is running, so there is no backup");
+      steps.dialog.report("warning: no instance is running, so there is no backup");
     }
   }
 
   private void ensureDocker(Installation node) throws IOException {
     String desiredVersion = Objects.requireNonNullElse(group.dockerVersion(), "");
-    String state = node.ask("docker_state", desiredVersion);
+    String state = node.query("docker_state", desiredVersion);
     Steps.Action install = () -> node.callLong(null, "install_docker", desiredVersion);
     if (state.endsWith("missing")) {
       steps.step(node, "install Docker", install);
       String installedVersion =
-          desiredVersion.isEmpty() || steps.isDry ? desiredVersion : node.ask("docker_version");
+          desiredVersion.isEmpty() || steps.isDry ? desiredVersion : node.query("docker_version");
       if (!installedVersion.endsWith(desiredVersion)) {
-        steps.dialog.tell(
+        steps.dialog.report(
             "warning: %s got Docker %s, because apt does not offer %s; delete docker-version from %s"
                 .formatted(node.name(), installedVersion, desiredVersion, files.file()));
       }
@@ -259,10 +261,10 @@ public final class Deployment {
 
   private void installPackage(Installation node) throws IOException {
     Release release = release(node);
-    if (!node.seen().claimed()) {
+    if (!node.lastSurvey().claimed()) {
       steps.step(node, "create " + node.base, () -> node.call("claim"));
     }
-    if (!node.seen().packages().contains(release.packageId())) {
+    if (!node.lastSurvey().packages().contains(release.packageId())) {
       steps.step(node, "install " + program(), () -> install(node, release.packageId()));
     }
   }
@@ -277,19 +279,19 @@ public final class Deployment {
   }
 
   private boolean isConfigured(Installation node) {
-    return node.seen().stamps().contains(release(node).stamp());
+    return node.lastSurvey().stamps().contains(release(node).stamp());
   }
 
   private boolean isCurrent(Installation node) {
-    return node.seen().current().equals(release(node).id());
+    return node.lastSurvey().current().equals(release(node).id());
   }
 
   private boolean becomesCluster(Installation node) {
-    return clustered && !node.seen().clustered() && !node.seen().current().isEmpty();
+    return clustered && !node.lastSurvey().clustered() && !node.lastSurvey().current().isEmpty();
   }
 
   private boolean needsBackup(Installation node) {
-    return becomesCluster(node) || !node.seen().packageId().equals(release(node).packageId());
+    return becomesCluster(node) || !node.lastSurvey().packageId().equals(release(node).packageId());
   }
 
   /// Whether the node is running an outdated release or configuration and has never become ready
@@ -297,7 +299,7 @@ public final class Deployment {
   /// just be slow.
   private boolean isStuck(Installation node) throws IOException {
     return !(isCurrent(node) && isConfigured(node))
-        && !node.seen().current().equals(node.seen().good())
+        && !node.lastSurvey().current().equals(node.lastSurvey().good())
         && node.health().equals(Installation.SILENT);
   }
 
@@ -338,11 +340,12 @@ public final class Deployment {
         single.call("forget_good_if_joined");
         single.survey();
       }
-      throw fleet.goBack(
+      throw fleet.rollBack(
           fleet.all.stream()
               .filter(
                   node ->
-                      !outdated.contains(node) && !node.seen().good().equals(release(node).id()))
+                      !outdated.contains(node)
+                          && !node.lastSurvey().good().equals(release(node).id()))
               .toList(),
           e);
     }
@@ -381,7 +384,7 @@ public final class Deployment {
       connectFromHere(
           node,
           dashboard,
-          () -> steps.surroundings.connectToDashboard(URI.create(dashboard), caPem));
+          () -> steps.environment.connectToDashboard(URI.create(dashboard), caPem));
     }
   }
 
@@ -391,9 +394,9 @@ public final class Deployment {
         node,
         where,
         () -> {
-          if (steps.surroundings.connect(node.instance.address(), port, caPem)
+          if (steps.environment.connect(node.instance.address(), port, caPem)
               && group.provider() != Group.Provider.LOCAL) {
-            steps.dialog.tell("warning: " + where + " accepts clients without a password");
+            steps.dialog.report("warning: " + where + " accepts clients without a password");
           }
         });
   }
@@ -402,7 +405,7 @@ public final class Deployment {
     try {
       steps.step(node, "connect to " + where + " from here", connect);
     } catch (IOException e) { // expected if the node is behind a jump host
-      steps.dialog.tell(
+      steps.dialog.report(
           "warning: "
               + e.getMessage()
               + ". The broker is running. If clients on this network should reach it, open the port in the firewall");

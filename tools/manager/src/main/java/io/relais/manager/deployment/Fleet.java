@@ -88,7 +88,7 @@ public final class Fleet {
 
   private static void requireNoFailure(List<Installation> nodes) throws IOException {
     for (Installation node : nodes) {
-      if (node.ask("process").equals("failed")) {
+      if (node.query("process").equals("failed")) {
         throw node.failure("failed to start");
       }
     }
@@ -133,14 +133,14 @@ public final class Fleet {
     return node == null ? "" : node.path("role").asString("");
   }
 
-  private interface Late {
+  private interface PendingNodeFinder {
     /// Returns a node that does not yet meet the awaited condition, or null if all nodes do.
     @Nullable Installation find() throws IOException;
   }
 
   /// Waits until `late` finds no more nodes. Fails before the timeout if the process of a watched
   /// node has failed, or if a new node cannot communicate with the others.
-  private void await(List<Installation> watched, Late late) throws IOException {
+  private void await(List<Installation> watched, PendingNodeFinder late) throws IOException {
     var watch = new Watch(watched);
     boolean isDone =
         steps.await(
@@ -161,7 +161,7 @@ public final class Fleet {
               ? "Check that the instances can reach each other on ports %d and %d"
                   .formatted(port, port + Instance.Ports.LOG_OFFSET)
               : BlockedPort.failure(blocked).getMessage();
-      if (blocked.isEmpty() && pendingNode.seen().joined()) {
+      if (blocked.isEmpty() && pendingNode.lastSurvey().joined()) {
         advice += ". If half of them have lost their data, run `relais manager recover`";
       }
       throw pendingNode.failure(
@@ -177,7 +177,7 @@ public final class Fleet {
   /// Detects failures that should end a wait before its timeout.
   private final class Watch {
     private final List<Installation> watched;
-    private long processesNanos = steps.surroundings.nanos();
+    private long processesNanos = steps.environment.nanos();
     private long portsNanos = processesNanos;
     private List<BlockedPort> blockedBefore = List.of();
 
@@ -186,11 +186,11 @@ public final class Fleet {
     }
 
     void poll() throws IOException {
-      if (steps.surroundings.nanos() - processesNanos > PROCESS_POLL_INTERVAL_NANOS) {
+      if (steps.environment.nanos() - processesNanos > PROCESS_POLL_INTERVAL_NANOS) {
         requireNoFailure(watched);
-        processesNanos = steps.surroundings.nanos();
+        processesNanos = steps.environment.nanos();
       }
-      if (steps.surroundings.nanos() - portsNanos > PORT_POLL_INTERVAL_NANOS) {
+      if (steps.environment.nanos() - portsNanos > PORT_POLL_INTERVAL_NANOS) {
         List<BlockedPort> blocked = blockedPorts();
         // Require two failures in a row, because one can be caused by a node that was restarting.
         if (blocked.stream()
@@ -199,7 +199,7 @@ public final class Fleet {
           throw BlockedPort.failure(blocked);
         }
         blockedBefore = blocked;
-        portsNanos = steps.surroundings.nanos();
+        portsNanos = steps.environment.nanos();
       }
     }
   }
@@ -254,7 +254,7 @@ public final class Fleet {
   /// Tries the password that the user has provided first, because each failed attempt lengthens the
   /// lockout.
   private void signInAsAdmin(ApiClient api) throws IOException {
-    String given = steps.surroundings.environment().get("RELAIS_PASSWORD");
+    String given = steps.environment.environment().get("RELAIS_PASSWORD");
     if ((given != null && signIn(api, given)) || signIn(api, secrets.firstPassword())) {
       return;
     }
@@ -270,7 +270,7 @@ public final class Fleet {
   /// lockout.
   private boolean signIn(ApiClient api, String password) throws IOException {
     var credentials = new Credentials("admin", password);
-    long endNanos = steps.surroundings.nanos() + timeout.toNanos();
+    long endNanos = steps.environment.nanos() + timeout.toNanos();
     while (true) {
       try {
         api.withToken(
@@ -283,7 +283,7 @@ public final class Fleet {
           return false;
         }
         boolean isLockedOut = e.problem() != null && e.problem().status() == 429;
-        if (!isLockedOut || steps.surroundings.nanos() - endNanos > 0) {
+        if (!isLockedOut || steps.environment.nanos() - endNanos > 0) {
           throw e;
         }
         steps.pause(Duration.ofSeconds(1));
@@ -381,7 +381,7 @@ public final class Fleet {
               });
         }
       } catch (IOException e) {
-        throw goBack(release.equals(node.seen().good()) ? List.of() : List.of(node), e);
+        throw rollBack(release.equals(node.lastSurvey().good()) ? List.of() : List.of(node), e);
       }
     }
   }
@@ -389,9 +389,9 @@ public final class Fleet {
   /// Rolls nodes back to their last working release.
   ///
   /// @return the failure, with the outcome of the rollback added to its message
-  IOException goBack(List<Installation> failed, IOException failure) {
+  IOException rollBack(List<Installation> failed, IOException failure) {
     List<Installation> revertible =
-        failed.stream().filter(node -> !node.seen().good().isEmpty()).toList();
+        failed.stream().filter(node -> !node.lastSurvey().good().isEmpty()).toList();
     if (revertible.isEmpty() || Thread.currentThread().isInterrupted()) {
       return failure;
     }
@@ -404,7 +404,7 @@ public final class Fleet {
                   node,
                   "roll back to the previous release",
                   () -> {
-                    node.call("activate", node.seen().good());
+                    node.call("activate", node.lastSurvey().good());
                     await(
                         List.of(node),
                         () -> node.health().equals(Installation.SILENT) ? node : null);

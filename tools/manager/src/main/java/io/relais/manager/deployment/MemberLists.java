@@ -29,15 +29,16 @@ public record MemberLists(List<Group> versions, Secrets secrets, Steps steps) {
       throws IOException {
     Map<Installation, Release> releases = new LinkedHashMap<>();
     for (Installation node : all) {
-      if (node.name().equals(removed) || (reached.contains(node) && !node.seen().clustered())) {
+      if (node.name().equals(removed)
+          || (reached.contains(node) && !node.lastSurvey().clustered())) {
         continue;
       }
       Release release = reached.contains(node) ? currentReleaseWithout(removed, node) : null;
       if (release == null) {
-        steps.dialog.tell(
+        steps.dialog.report(
             "warning: the configuration of %s may still list %s; run `relais manager apply` to update it"
                 .formatted(node.name(), removed));
-      } else if (!node.seen().stamps().contains(release.stamp())) {
+      } else if (!node.lastSurvey().stamps().contains(release.stamp())) {
         releases.put(node, release);
       }
     }
@@ -58,7 +59,7 @@ public record MemberLists(List<Group> versions, Secrets secrets, Steps steps) {
         if (instance.name().equals(node.name()) && group.packageId() != null) {
           Release release =
               Release.of(group.without(removed), instance, node.base, node.data, true, secrets);
-          if (release.id().equals(node.seen().current())) {
+          if (release.id().equals(node.lastSurvey().current())) {
             return release;
           }
         }

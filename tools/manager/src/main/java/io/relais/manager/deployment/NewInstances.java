@@ -31,7 +31,7 @@ public record NewInstances(GroupFiles files, Steps steps) {
       all.add(
           isLocal
               ? new Instance(nextName(all), null, address, null, Instance.Ports.free(taken), null)
-              : new Instance(nextName(all), null, "", null, Instance.Ports.USUAL, null));
+              : new Instance(nextName(all), null, "", null, Instance.Ports.DEFAULTS, null));
     }
     for (String host : hosts) {
       Instance.requireHost(host);
@@ -40,9 +40,9 @@ public record NewInstances(GroupFiles files, Steps steps) {
             new Instance(
                 nextName(all),
                 host,
-                steps.surroundings.hostName(host, from.sshOptions()),
+                steps.environment.hostName(host, from.sshOptions()),
                 null,
-                Instance.Ports.USUAL,
+                Instance.Ports.DEFAULTS,
                 null));
       }
     }
@@ -74,7 +74,7 @@ public record NewInstances(GroupFiles files, Steps steps) {
           group.instances().forEach(instance -> taken.addAll(instance.ports().all()));
         }
       } catch (IOException e) {
-        steps.dialog.tell("warning: " + e.getMessage());
+        steps.dialog.report("warning: " + e.getMessage());
       }
     }
     return taken;

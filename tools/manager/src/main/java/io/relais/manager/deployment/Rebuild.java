@@ -106,7 +106,7 @@ public final class Rebuild {
     String output =
         node.callOnData(backup.file(), "stage_backup", packageId(node), passphrase, keys);
     if (output.contains("encryption key is missing")) {
-      steps.dialog.tell(
+      steps.dialog.report(
           "warning: the stored secrets cannot be read without their key; the secrets-missing alarm will list them");
     }
   }
@@ -132,7 +132,7 @@ public final class Rebuild {
   }
 
   private List<Installation> withData() {
-    return nodes.stream().filter(node -> node.seen().joined()).toList();
+    return nodes.stream().filter(node -> node.lastSurvey().joined()).toList();
   }
 
   private IOException noData() {
@@ -140,8 +140,8 @@ public final class Rebuild {
     return new WrongCommandException(
         nodes.size() == 1
                 && survivors.lost().isEmpty()
-                && first.seen().claimed()
-                && !first.seen().clustered()
+                && first.lastSurvey().claimed()
+                && !first.lastSurvey().clustered()
             ? "%1$s is not a cluster, so it has no majority to recover. If it is stopped, run `relais manager start %1$s`, and if that fails, see `relais manager logs`. Restore a backup only if its data is lost or damaged"
                 .formatted(first.name())
             : "No reachable instance has usable data of a cluster; run `relais manager restore` with a backup");
@@ -164,8 +164,9 @@ public final class Rebuild {
                     node -> requireNonNull(recovered.get(node)), RecoveredLog.BY_AGE))
             .orElseThrow(this::noData);
     RecoveredLog data = requireNonNull(recovered.get(newest));
-    steps.dialog.tell("%s has the newest data, from %s.".formatted(newest.name(), data.logTime()));
-    data.notes().forEach(note -> steps.dialog.tell("warning: " + newest.name() + ": " + note));
+    steps.dialog.report(
+        "%s has the newest data, from %s.".formatted(newest.name(), data.logTime()));
+    data.notes().forEach(note -> steps.dialog.report("warning: " + newest.name() + ": " + note));
     setAside(nodes.stream().filter(node -> node != newest).toList(), "before-recovery-");
     replaceAuthority();
   }
@@ -180,14 +181,14 @@ public final class Rebuild {
     }
     String reason = output.replaceFirst("^failed\n(relais: )?", "");
     if (reason.contains("has no cluster data")) {
-      steps.dialog.tell(node.name() + " has no data, and will copy that of another instance.");
+      steps.dialog.report(node.name() + " has no data, and will copy that of another instance.");
       return;
     }
     if (!force) {
       throw new IOException(
           reason + "\nTo continue without the data of this instance, add --force");
     }
-    steps.dialog.tell("warning: " + node.name() + ": " + reason);
+    steps.dialog.report("warning: " + node.name() + ": " + reason);
   }
 
   // ---- shared by restore and recover
@@ -204,7 +205,7 @@ public final class Rebuild {
     plan.addAll(List.of(last + ", using the settings in " + files.file(), loss));
     plan.addAll(Survivors.warning(survivors.lostInstances()));
     if (steps.isDry) {
-      plan.forEach(steps.dialog::tell);
+      plan.forEach(steps.dialog::report);
     } else if (steps.dialog.approves(plan)) {
       plan.forEach(steps::log);
     } else {

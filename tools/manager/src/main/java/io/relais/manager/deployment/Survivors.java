@@ -46,7 +46,8 @@ public record Survivors(
   /// Whether the cluster is operational. Waits for a leader election if a majority of the nodes is
   /// running.
   public boolean haveMajority(Steps steps) throws IOException {
-    List<Installation> running = reached.stream().filter(node -> node.seen().isRunning()).toList();
+    List<Installation> running =
+        reached.stream().filter(node -> node.lastSurvey().isRunning()).toList();
     boolean mayElect = 2 * running.size() > reached.size() + lost.size();
     return steps.await(
         mayElect ? ELECTION_MAX : Duration.ZERO, () -> Fleet.firstUp(running) != null);
@@ -57,10 +58,11 @@ public record Survivors(
   public void requireNoStartWouldHelp() throws IOException {
     List<Installation> intact =
         reached.stream()
-            .filter(node -> node.seen().joined())
-            .filter(node -> !node.seen().process().equals("failed"))
+            .filter(node -> node.lastSurvey().joined())
+            .filter(node -> !node.lastSurvey().process().equals("failed"))
             .toList();
-    List<Installation> stopped = intact.stream().filter(node -> !node.seen().isRunning()).toList();
+    List<Installation> stopped =
+        intact.stream().filter(node -> !node.lastSurvey().isRunning()).toList();
     if (!stopped.isEmpty() && 2 * intact.size() > reached.size() + lost.size()) {
       throw new WrongCommandException(
           "Enough instances still have their data, so run `relais manager start %s` instead. If that does not help, add --force"

@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 /// The manager's interface to its user. May be called from any thread.
 public interface Dialog {
   /// Called when a step begins, or would begin in a dry run.
-  void begins(String step);
+  void stepStarted(String step);
 
   /// Called when a step has ended.
-  void ended(String step, boolean succeeded, Duration took);
+  void stepEnded(String step, boolean succeeded, Duration took);
 
-  void tell(String line);
+  void report(String line);
 
   /// Shows a plan, such as the resources that Terraform would create, change and delete, and
   /// returns whether the user approves it.

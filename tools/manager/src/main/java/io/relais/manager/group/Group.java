@@ -44,7 +44,7 @@ public record Group(
   /// dashboard.
   public static final String DASHBOARD_FROM = "dashboard_from";
 
-  private static final List<String> OF_THE_MANAGER =
+  private static final List<String> RESERVED_SETTINGS =
       List.of("node", "cluster", "data", "store", "admin.bind", "admin.tls", "admin.password");
 
   /// Where the machines come from.
@@ -123,7 +123,7 @@ public record Group(
     require(
         (provider == Provider.TERRAFORM) == (terraform != null && terraform.module() != null),
         "the terraform provider needs a module (--module FOLDER), and no other provider accepts one");
-    software = Objects.requireNonNullElse(software, usualSoftware(provider, image));
+    software = Objects.requireNonNullElse(software, defaultSoftware(provider, image));
     require(
         provider != Provider.LOCAL || software == Software.PACKAGE,
         "containers run on other machines; use --host, or --provider scaleway");
@@ -190,13 +190,13 @@ public record Group(
         : null;
   }
 
-  public static Software usualSoftware(Provider provider, @Nullable String image) {
+  public static Software defaultSoftware(Provider provider, @Nullable String image) {
     return provider.isCloud() || image != null ? Software.DOCKER : Software.PACKAGE;
   }
 
   /// Returns the default `devices` setting for a new group. An existing file without that setting
   /// keeps its ports.
-  public static @Nullable Devices usualDevices(Provider provider, @Nullable String image) {
+  public static @Nullable Devices defaultDevices(Provider provider, @Nullable String image) {
     return provider.isCloud() && image == null ? Devices.TLS : null;
   }
 
@@ -286,7 +286,7 @@ public record Group(
     require(
         !settings.has("admin") || settings.path("admin").isObject(),
         "settings.admin must be a section, like admin: {hsts: 30d}");
-    for (String key : OF_THE_MANAGER) {
+    for (String key : RESERVED_SETTINGS) {
       require(
           !settings.has(key) && settings.at("/" + key.replace('.', '/')).isMissingNode(),
           "the manager sets '%s', so it is not allowed in settings%s"
@@ -315,7 +315,7 @@ public record Group(
         null,
         List.of(),
         null,
-        usualDevices(provider, image),
+        defaultDevices(provider, image),
         null,
         null,
         null,

@@ -234,7 +234,7 @@ public record GroupFiles(Home home, String name) {
         : Optional.empty();
   }
 
-  public void noteInstallationAttempt() throws IOException {
+  public void recordInstallationAttempt() throws IOException {
     Home.touch(folder().resolve(ATTEMPTED));
   }
 

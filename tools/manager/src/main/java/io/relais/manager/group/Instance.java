@@ -31,7 +31,7 @@ public record Instance(
 
   /// @param cluster the cluster port. The node also uses this port plus 100
   public record Ports(int mqtt, int websocket, int dashboard, int cluster) {
-    public static final Ports USUAL = new Ports(1883, 8083, 18083, 7883);
+    public static final Ports DEFAULTS = new Ports(1883, 8083, 18083, 7883);
     public static final int LOG_OFFSET = 100;
     public static final int MQTT_TLS = 8883;
     public static final int WEBSOCKET_TLS = 8084;
@@ -56,10 +56,10 @@ public record Instance(
     /// @param taken the ports to avoid. The chosen ports are added to it
     public static Ports free(Set<Integer> taken) {
       return new Ports(
-          next(USUAL.mqtt, 0, taken),
-          next(USUAL.websocket, 0, taken),
-          next(USUAL.dashboard, 0, taken),
-          next(USUAL.cluster, LOG_OFFSET, taken));
+          next(DEFAULTS.mqtt, 0, taken),
+          next(DEFAULTS.websocket, 0, taken),
+          next(DEFAULTS.dashboard, 0, taken),
+          next(DEFAULTS.cluster, LOG_OFFSET, taken));
     }
 
     private static int next(int from, int secondPortOffset, Set<Integer> taken) {
@@ -95,7 +95,7 @@ public record Instance(
         (address.isEmpty() || address.matches(ADDRESS))
             && (clusterAddress == null || clusterAddress.matches(ADDRESS)),
         name + NEEDS_ADDRESS);
-    ports = Objects.requireNonNullElse(ports, Ports.USUAL);
+    ports = Objects.requireNonNullElse(ports, Ports.DEFAULTS);
     Group.requireSettings(settings);
   }
 

@@ -39,7 +39,7 @@ public enum OtherBroker {
 
   /// Matches the options that Mosquitto applies to the preceding listener. If no listener precedes
   /// them, Mosquitto opens port 1883 twice.
-  private static final Pattern OF_A_LISTENER =
+  private static final Pattern LISTENER_OPTION =
       Pattern.compile(
           "bind_interface|http_dir|max_(connections|qos|topic_alias)|mount_point|socket_domain"
               + "|use_\\w+_as_\\w+|(ca|cert|crl|dhparam|key)file|capath|ciphers|require_certificate"
@@ -98,7 +98,7 @@ public enum OtherBroker {
               "'%s' cannot be set for %s. The manager sets the ports; write other settings on one line each, like %s"
                   .formatted(key, word(), example));
           String line = key + separator + value.asString("");
-          if (OF_A_LISTENER.matcher(key).matches()) {
+          if (LISTENER_OPTION.matcher(key).matches()) {
             listenerOptions.append('\n').append(line);
           } else {
             lines.add(line);

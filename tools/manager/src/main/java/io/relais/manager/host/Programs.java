@@ -22,7 +22,7 @@ public final class Programs {
   /// The timeout for programs that normally finish within seconds.
   public static final Duration SHORT_TIMEOUT = Duration.ofMinutes(2);
 
-  private static final int KEPT_CHARS_MAX = 1 << 20;
+  private static final int CAPTURED_CHARS_MAX = 1 << 20;
   private static final int LINE_BYTES_MAX = 8_192;
   private static final int QUOTED_LINES = 12;
 
@@ -121,7 +121,7 @@ public final class Programs {
                   String text = printable(line);
                   line.reset();
                   lines.accept(text);
-                  if (captured.length() < KEPT_CHARS_MAX) {
+                  if (captured.length() < CAPTURED_CHARS_MAX) {
                     captured.append(text).append('\n');
                   }
                 }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// Owner: may be used from any thread. Connecting is guarded by this object's lock.
 public final class SshHost implements Host {
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
-  private static final int FAILURE_OF_SSH = 255;
+  private static final int SSH_ERROR_EXIT_CODE = 255;
   private static final String CONNECTED = "relais-connected";
 
   /// A way to run commands as root.
@@ -207,7 +207,7 @@ public final class SshHost implements Host {
             script.stream(root.input),
             script.limit(),
             lines);
-    if (result.code() == FAILURE_OF_SSH) {
+    if (result.code() == SSH_ERROR_EXIT_CODE) {
       throw new IOException(
           "the connection to " + destination + " was lost. " + result.err().strip());
     }

@@ -14,7 +14,7 @@ public record BlockedPort(Installation target, List<Installation> sources) {
       throws IOException {
     List<BlockedPort> found = new ArrayList<>();
     for (Installation target : all) {
-      if (!target.ask("listens", "" + target.instance.ports().cluster()).equals("yes")) {
+      if (!target.query("listens", "" + target.instance.ports().cluster()).equals("yes")) {
         continue;
       }
       Set<Installation> failed = ConcurrentHashMap.newKeySet();
@@ -35,7 +35,8 @@ public record BlockedPort(Installation target, List<Installation> sources) {
   /// Whether a node that has not joined yet is affected. A node can join only if it can reach all
   /// other nodes, whereas existing members may be able to work without one connection.
   public boolean affectsNewNode() {
-    return !target.seen().joined() || sources.stream().anyMatch(source -> !source.seen().joined());
+    return !target.lastSurvey().joined()
+        || sources.stream().anyMatch(source -> !source.lastSurvey().joined());
   }
 
   public static IOException failure(List<BlockedPort> ports) {

@@ -33,7 +33,7 @@ import tools.jackson.databind.JsonNode;
 ///
 /// Owner: any thread.
 public final class Installation implements AutoCloseable {
-  static final Duration LONG = Duration.ofMinutes(20);
+  static final Duration LONG_TIMEOUT = Duration.ofMinutes(20);
 
   /// Special results of [#health]: `READY` if the node is ready, and `SILENT` if it does not
   /// respond.
@@ -51,13 +51,13 @@ public final class Installation implements AutoCloseable {
 
   private final String library;
   private final Secrets secrets;
-  private final ManagerEnvironment surroundings;
+  private final ManagerEnvironment environment;
   private final Consumer<String> log;
-  private volatile Survey seen = Survey.UNCLAIMED;
+  private volatile Survey lastSurvey = Survey.UNCLAIMED;
 
   /// The CA certificate that was used for the last request to the node's API, or null if that
   /// request did not use TLS.
-  private volatile @Nullable String apiAuthority;
+  private volatile @Nullable String apiCaPem;
 
   private @Nullable ApiClient api;
   private @Nullable URI apiUrl;
@@ -68,8 +68,8 @@ public final class Installation implements AutoCloseable {
       throws IOException {
     this.instance = instance;
     this.secrets = secrets;
-    surroundings = steps.surroundings;
-    trustedUntilNanos = surroundings.nanos();
+    environment = steps.environment;
+    trustedUntilNanos = environment.nanos();
     this.log = line -> steps.log("  " + instance.name() + "> " + line);
     String identity = instance.name() + "." + secrets.id();
     String programs;
@@ -87,8 +87,8 @@ public final class Installation implements AutoCloseable {
       host =
           group.provider().isCloud()
               ? CloudMachines.host(
-                  files, group, instance.name(), surroundings, steps.dialog::sudoPassword)
-              : surroundings.ssh(
+                  files, group, instance.name(), environment, steps.dialog::sudoPassword)
+              : environment.ssh(
                   requireNonNull(instance.host()),
                   group.sshOptions(),
                   files.knownHosts(),
@@ -123,17 +123,17 @@ public final class Installation implements AutoCloseable {
 
   /// Inspects the host and returns its current state.
   public Survey survey() throws IOException {
-    seen = Survey.parse(ask("survey"));
-    return seen;
+    lastSurvey = Survey.parse(query("survey"));
+    return lastSurvey;
   }
 
   /// Returns the last result of [#survey].
-  public Survey seen() {
-    return seen;
+  public Survey lastSurvey() {
+    return lastSurvey;
   }
 
   /// Calls a read-only shell function on the host, and returns its output.
-  public String ask(String... call) throws IOException {
+  public String query(String... call) throws IOException {
     return run(List.of(call), null, Programs.SHORT_TIMEOUT, _ -> {});
   }
 
@@ -144,7 +144,7 @@ public final class Installation implements AutoCloseable {
 
   /// Like [#call], but with a longer timeout, for functions that download or copy files.
   public String callLong(@Nullable Path input, String... call) throws IOException {
-    return run(List.of(call), input, LONG, log);
+    return run(List.of(call), input, LONG_TIMEOUT, log);
   }
 
   /// Like [#call], but with a very long timeout, for functions that read all of the node's data.
@@ -172,7 +172,7 @@ public final class Installation implements AutoCloseable {
 
   /// @return `yes` or `no`, or an empty string if this host cannot test the connection
   public String tryClusterPort(Installation other) throws IOException {
-    return ask("reaches", other.instance.peerHost(), "" + other.instance.ports().cluster());
+    return query("reaches", other.instance.peerHost(), "" + other.instance.ports().cluster());
   }
 
   public void configure(Release release) throws IOException {
@@ -184,7 +184,7 @@ public final class Installation implements AutoCloseable {
 
   /// Returns an exception whose message quotes the end of the node's log.
   public IOException failure(String problem) throws IOException {
-    String end = ask("last_words").indent(2).stripTrailing();
+    String end = query("last_words").indent(2).stripTrailing();
     return new IOException(
         "%s %s. Its log %s"
             .formatted(name(), problem, end.isEmpty() ? "is empty" : "ends with:\n" + end));
@@ -192,11 +192,11 @@ public final class Installation implements AutoCloseable {
 
   /// Whether the last successful [#health] request used HTTPS.
   public boolean hasHttps() {
-    return apiAuthority != null;
+    return apiCaPem != null;
   }
 
   public URI dashboard() throws IOException {
-    return dashboard(host.reach(instance.ports().dashboard()), apiAuthority);
+    return dashboard(host.reach(instance.ports().dashboard()), apiCaPem);
   }
 
   private static URI dashboard(int localPort, @Nullable String caPem) {
@@ -208,8 +208,8 @@ public final class Installation implements AutoCloseable {
   /// @throws IOException if the host cannot be reached
   public String health() throws IOException {
     if (!isRelais) {
-      return Probes.speaksMqtt(surroundings, host.reach(instance.ports().mqtt()))
-              && ask("process").equals("running")
+      return Probes.speaksMqtt(environment, host.reach(instance.ports().mqtt()))
+              && query("process").equals("running")
           ? READY
           : SILENT;
     }
@@ -233,7 +233,7 @@ public final class Installation implements AutoCloseable {
   private JsonNode requestHealth(int localPort) throws IOException {
     try {
       JsonNode response = Probes.health(dashboard(localPort, null), null);
-      apiAuthority = null;
+      apiCaPem = null;
       return response;
     } catch (IOException e) {
       String caPem = secrets.existingDevicesAuthority();
@@ -241,7 +241,7 @@ public final class Installation implements AutoCloseable {
         throw e;
       }
       JsonNode response = Probes.health(dashboard(localPort, caPem), caPem);
-      apiAuthority = caPem;
+      apiCaPem = caPem;
       return response;
     }
   }
@@ -249,7 +249,7 @@ public final class Installation implements AutoCloseable {
   /// Whether the dashboard port belongs to this instance. Secrets must not be sent to any other
   /// program. A positive result is cached briefly, because the check runs a command on the host.
   private synchronized boolean ownsPort() throws IOException {
-    if (surroundings.nanos() - trustedUntilNanos < 0) {
+    if (environment.nanos() - trustedUntilNanos < 0) {
       return true;
     }
     boolean owns =
@@ -257,7 +257,7 @@ public final class Installation implements AutoCloseable {
                 library + "owns_port " + instance.ports().dashboard(), null, Programs.SHORT_TIMEOUT)
             .runOn(host, false, _ -> {})
             .equals("yes");
-    trustedUntilNanos = surroundings.nanos() + (owns ? TimeUnit.SECONDS.toNanos(1) : 0);
+    trustedUntilNanos = environment.nanos() + (owns ? TimeUnit.SECONDS.toNanos(1) : 0);
     return owns;
   }
 
@@ -284,7 +284,7 @@ public final class Installation implements AutoCloseable {
   /// Creates an API client without credentials. Call [#health] first, which detects whether the
   /// node uses TLS.
   public ApiClient newApiClient() throws IOException {
-    String caPem = apiAuthority;
+    String caPem = apiCaPem;
     return new ApiClient(dashboard(), caPem == null ? null : Probes.trust(caPem));
   }
 

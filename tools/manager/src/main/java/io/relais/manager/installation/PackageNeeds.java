@@ -30,7 +30,7 @@ public record PackageNeeds(@Nullable String processor, int glibcMinor) {
   public static PackageNeeds of(Path file, Path work) throws IOException {
     boolean isArchive = PackageCache.isArchive(file);
     Programs.run(
-            Installation.LONG,
+            Installation.LONG_TIMEOUT,
             "tar",
             "-xf",
             file.toString(),

@@ -42,9 +42,9 @@ public final class Probes {
   private static final String TOPIC = "$manager/test";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
-  private static final int ANSWER_MILLIS = 10_000;
+  private static final int RESPONSE_TIMEOUT_MILLIS = 10_000;
   private static final int HEALTH_MILLIS = 5_000;
-  private static final int TRAVEL_MILLIS = 100;
+  private static final int DELIVERY_WAIT_MILLIS = 100;
   private static final int CONNACK = 0x20;
 
   /// A CONNECT packet in hex, for MQTT 3.1.1 with a clean session and no client ID.
@@ -91,7 +91,7 @@ public final class Probes {
                     problem.set("; " + e.getMessage());
                   }
                 }
-                return arrive(allArrived);
+                return awaitArrival(allArrived);
               });
       if (!arrived) {
         throw new IOException(
@@ -102,9 +102,9 @@ public final class Probes {
     }
   }
 
-  private static boolean arrive(CountDownLatch messages) throws IOException {
+  private static boolean awaitArrival(CountDownLatch messages) throws IOException {
     try {
-      return messages.await(TRAVEL_MILLIS, TimeUnit.MILLISECONDS);
+      return messages.await(DELIVERY_WAIT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException _) {
       throw Programs.interrupted();
     }
@@ -138,9 +138,9 @@ public final class Probes {
   /// @param caPem the CA certificate to trust, as PEM, or null to connect without TLS
   /// @return whether the connection was accepted
   static boolean connect(String address, int port, @Nullable String caPem) throws IOException {
-    try (var socket = caPem == null ? new Socket() : trusting(caPem)) {
-      socket.connect(new InetSocketAddress(address, port), ANSWER_MILLIS);
-      socket.setSoTimeout(ANSWER_MILLIS);
+    try (var socket = caPem == null ? new Socket() : newTlsSocket(caPem)) {
+      socket.connect(new InetSocketAddress(address, port), RESPONSE_TIMEOUT_MILLIS);
+      socket.setSoTimeout(RESPONSE_TIMEOUT_MILLIS);
       socket.getOutputStream().write(HexFormat.of().parseHex(CONNECT));
       byte[] response = socket.getInputStream().readNBytes(4);
       if (response.length == 0) {
@@ -174,7 +174,7 @@ public final class Probes {
     }
   }
 
-  private static Socket trusting(String caPem) throws IOException {
+  private static Socket newTlsSocket(String caPem) throws IOException {
     var socket = (SSLSocket) trust(caPem).getSocketFactory().createSocket();
     var parameters = socket.getSSLParameters();
     parameters.setEndpointIdentificationAlgorithm("HTTPS");

@@ -45,12 +45,12 @@ public final class Steps {
 
   public final boolean isDry;
   public final Dialog dialog;
-  public final ManagerEnvironment surroundings;
+  public final ManagerEnvironment environment;
   private final Path log;
   private boolean canLog = true;
 
   public Steps(Dialog dialog, Path log, boolean isDry, ManagerEnvironment environment) {
-    this.surroundings = environment;
+    this.environment = environment;
     this.dialog = dialog;
     this.log = log;
     this.isDry = isDry;
@@ -59,7 +59,7 @@ public final class Steps {
   /// Runs one step. It needs no timeout, because every action is limited by the timeout of its
   /// script, its API call, or [#await].
   public void step(String title, Action action) throws IOException {
-    dialog.begins(title);
+    dialog.stepStarted(title);
     if (isDry) {
       return;
     }
@@ -73,7 +73,7 @@ public final class Steps {
       log("failed: " + title + ": " + e.getMessage());
       throw new IOException(title + ": " + e.getMessage(), e);
     } finally {
-      dialog.ended(title, succeeded, Duration.ofNanos(System.nanoTime() - startNanos));
+      dialog.stepEnded(title, succeeded, Duration.ofNanos(System.nanoTime() - startNanos));
     }
   }
 
@@ -133,9 +133,9 @@ public final class Steps {
 
   /// @return false on timeout
   public boolean await(Duration limit, Condition condition) throws IOException {
-    long end = surroundings.nanos() + limit.toNanos();
+    long end = environment.nanos() + limit.toNanos();
     while (!condition.holds()) {
-      if (surroundings.nanos() - end > 0) {
+      if (environment.nanos() - end > 0) {
         return false;
       }
       pause(POLL_INTERVAL);
@@ -145,7 +145,7 @@ public final class Steps {
 
   public void pause(Duration time) throws IOException {
     try {
-      surroundings.pause(time);
+      environment.pause(time);
     } catch (InterruptedException _) {
       throw Programs.interrupted();
     }
@@ -165,7 +165,7 @@ public final class Steps {
           StandardOpenOption.APPEND);
     } catch (IOException e) { // a logging failure must not abort an upgrade
       canLog = false;
-      dialog.tell("warning: cannot write the log: " + e);
+      dialog.report("warning: cannot write the log: " + e);
     }
   }
 }

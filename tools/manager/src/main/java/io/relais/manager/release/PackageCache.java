@@ -69,7 +69,7 @@ public final class PackageCache {
         return known.getFileName().toString();
       }
     }
-    return keep(file, versionIn(file.toAbsolutePath()), hash);
+    return store(file, versionIn(file.toAbsolutePath()), hash);
   }
 
   /// Whether the file is an archive rather than an image. Archives are compressed, and images are
@@ -110,7 +110,7 @@ public final class PackageCache {
     return Programs.run(TIMEOUT, "tar", "-xOf", file.toString(), member.get()).orFail();
   }
 
-  private String keep(Path file, String version, String hash) throws IOException {
+  private String store(Path file, String version, String hash) throws IOException {
     if (!version.matches("\\w[\\w.+~-]{0,63}")) {
       throw new IOException(file + " has no version information");
     }
@@ -138,19 +138,19 @@ public final class PackageCache {
         return addLauncher(work, installed);
       }
       if (source != null) {
-        return add(built(source, processor));
+        return add(build(source, processor));
       }
       if (installed == null) {
         throw new IOException(
             "this program cannot build the package itself; specify one with --package FILE");
       }
-      return add(packed(Path.of(installed), work));
+      return add(pack(Path.of(installed), work));
     } finally {
       Home.delete(work);
     }
   }
 
-  private Path built(String source, @Nullable String processor) throws IOException {
+  private Path build(String source, @Nullable String processor) throws IOException {
     // Building an image needs dpkg. Without dpkg, the host creates the image from the archive.
     boolean isImage =
         group.software() == Group.Software.DOCKER
@@ -193,14 +193,14 @@ public final class PackageCache {
         Files.writeString(
             Files.createDirectories(work.resolve("relais/bin")).resolve("relais"), script);
     Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
-    return keep(
-        packed(work.resolve("relais"), work),
+    return store(
+        pack(work.resolve("relais"), work),
         ownVersion,
         ShortHash.of(
             script + classes.stream().map(entry -> entry.toFile().lastModified()).toList()));
   }
 
-  private static Path packed(Path program, Path work) throws IOException {
+  private static Path pack(Path program, Path work) throws IOException {
     Path archive = work.resolve("archive");
     Programs.run(
             TIMEOUT,

@@ -101,14 +101,14 @@ public final class CertificateAuthority {
                 certificate.getPublicKey(),
                 KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(key))),
             certificate);
-    if (!ca.isWhole()) {
+    if (!ca.keyMatchesCertificate()) {
       throw new GeneralSecurityException("the private key does not match the certificate");
     }
     return ca;
   }
 
   /// Returns the CA's own certificate and private key, for storage.
-  public Issued kept() {
+  public Issued export() {
     return new Issued(certificatePem(), pem("PRIVATE KEY", keys.getPrivate().getEncoded()));
   }
 
@@ -121,16 +121,17 @@ public final class CertificateAuthority {
   public Issued issueServer(List<String> hosts) {
     GeneralName[] names =
         hosts.stream().map(CertificateAuthority::alternativeName).toArray(GeneralName[]::new);
-    return issue(hosts.getFirst(), new GeneralNames(names), end(), KeyPurposeId.id_kp_serverAuth);
+    return issue(
+        hosts.getFirst(), new GeneralNames(names), expiry(), KeyPurposeId.id_kp_serverAuth);
   }
 
   public Issued issueClient(String commonName) {
-    return issue(commonName, null, end(), KeyPurposeId.id_kp_clientAuth);
+    return issue(commonName, null, expiry(), KeyPurposeId.id_kp_clientAuth);
   }
 
   /// Issues a certificate for a cluster node, which acts as both a server and a client.
   public Issued issueNode(String name) {
-    return issueNode(name, end());
+    return issueNode(name, expiry());
   }
 
   /// @param end the expiry time, which is capped at the expiry of the CA
@@ -138,17 +139,17 @@ public final class CertificateAuthority {
     return issue(
         name,
         null,
-        end.isBefore(end()) ? end : end(),
+        end.isBefore(expiry()) ? end : expiry(),
         KeyPurposeId.id_kp_serverAuth,
         KeyPurposeId.id_kp_clientAuth);
   }
 
-  public Instant end() {
+  public Instant expiry() {
     return certificate.getNotAfter().toInstant();
   }
 
   /// Whether the CA's private key matches its certificate.
-  private boolean isWhole() throws GeneralSecurityException {
+  private boolean keyMatchesCertificate() throws GeneralSecurityException {
     Signature signature = Signature.getInstance("SHA256withECDSA");
     signature.initSign(keys.getPrivate());
     byte[] signed = signature.sign();

@@ -74,11 +74,11 @@ public final class Secrets {
   }
 
   private CertificateAuthority.Issued newAuthority(String name) throws IOException {
-    return keep(
+    return store(
         name,
         CertificateAuthority.create(
                 "Relais group " + files.name(), CertificateAuthority.CLUSTER_LIFETIME)
-            .kept());
+            .export());
   }
 
   /// Returns the certificates that the nodes trust: the current CA and, during a CA rotation, the
@@ -112,7 +112,7 @@ public final class Secrets {
     if (read(OLD + ".crt") == null) {
       write(OLD + ".crt", authority().certificatePem());
     }
-    var _ = keep(AUTHORITY, Objects.requireNonNull(issued(NEXT)));
+    var _ = store(AUTHORITY, Objects.requireNonNull(issued(NEXT)));
     for (String node : nodes) {
       forget(node);
     }
@@ -182,7 +182,7 @@ public final class Secrets {
       throws IOException {
     CertificateAuthority.Issued stored = issued(name);
     try {
-      return stored == null ? keep(name, issue.apply(CertificateAuthority.of(ca))) : stored;
+      return stored == null ? store(name, issue.apply(CertificateAuthority.of(ca))) : stored;
     } catch (GeneralSecurityException | IllegalArgumentException e) {
       throw new IOException(
           "The certificate authority files in "
@@ -211,7 +211,7 @@ public final class Secrets {
             certificate + "\n", Files.readString(files.folder().resolve(name + ".key")));
   }
 
-  private CertificateAuthority.Issued keep(String name, CertificateAuthority.Issued issued)
+  private CertificateAuthority.Issued store(String name, CertificateAuthority.Issued issued)
       throws IOException {
     write(name + ".key", issued.keyPem());
     write(name + ".crt", issued.certificatePem());

@@ -27,7 +27,7 @@ import tools.jackson.databind.JsonNode;
 /// Owner: the thread that runs the command.
 public final class TerraformProgram {
   private static final Duration TIMEOUT = Duration.ofMinutes(45);
-  private static final Duration READ_AGAIN = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final int QUOTED_LINES = 12;
 
   /// Starts the program.
@@ -114,7 +114,7 @@ public final class TerraformProgram {
         if (System.nanoTime() - end > 0) {
           throw new IOException("it did not finish within " + TIMEOUT.toMinutes() + " minutes");
         }
-        hasEnded = process.waitFor(READ_AGAIN);
+        hasEnded = process.waitFor(POLL_INTERVAL);
         for (byte next : in.readAllBytes()) {
           line.write(next);
           if (next == '\n') {

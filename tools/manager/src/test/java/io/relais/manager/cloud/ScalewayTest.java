@@ -35,30 +35,30 @@ class ScalewayTest {
     user.runs(group -> group.create(first, 2, List.of()));
   }
 
-  private void refuses(User.Command command, String expectedMessage) {
+  private void assertRefused(User.Command command, String expectedMessage) {
     assertThat(user.fails(command)).contains(expectedMessage);
     assertThat(cloud.machines).isEmpty();
   }
 
   @Test
   void no_machine_is_created_without_a_package() throws IOException {
-    refuses(ManagedGroup::apply, "specify one with --package");
+    assertRefused(ManagedGroup::apply, "specify one with --package");
 
     user.edits(text -> text + "package: 1.0-abc\n");
-    refuses(ManagedGroup::apply, "the package 1.0-abc is no longer in");
+    assertRefused(ManagedGroup::apply, "the package 1.0-abc is no longer in");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"COPARM1-2C-8G", "BASIC2-A2C-4G"})
-  void no_machine_is_created_for_a_package_of_another_processor(String type) throws IOException {
+  void no_machine_is_created_for_a_package_of_another_architecture(String type) throws IOException {
     user.edits(text -> text + "terraform: {variables: {type: " + type + "}}\n");
 
-    refuses(user.upgrade("1.0"), "is for amd64, but machine type " + type + " is arm64");
+    assertRefused(user.upgrade("1.0"), "is for amd64, but machine type " + type + " is arm64");
   }
 
   @Test
   @ResourceLock(Resources.GLOBAL)
-  void the_source_tree_builds_for_the_processor_of_the_machines_before_they_exist()
+  void the_source_tree_builds_for_the_architecture_of_the_machines_before_they_exist()
       throws IOException {
     Path launcher =
         Files.writeString(user.folder.resolve("relais"), "#!/bin/sh\necho \"$*\" >&2; exit 1\n");
@@ -67,14 +67,14 @@ class ScalewayTest {
 
     System.setProperty("relais.source", user.folder.toString());
     try {
-      refuses(ManagedGroup::apply, "--cpu=arm64\nThis machine cannot build the package");
+      assertRefused(ManagedGroup::apply, "--cpu=arm64\nThis machine cannot build the package");
     } finally {
       System.clearProperty("relais.source");
     }
   }
 
   @Test
-  void no_machine_is_created_for_an_image_of_another_processor() throws IOException {
+  void no_machine_is_created_for_an_image_of_another_architecture() throws IOException {
     Path parts = Files.createDirectory(user.folder.resolve("parts"));
     Files.writeString(
         parts.resolve("manifest.json"), "[{\"Config\":\"c\",\"RepoTags\":[\"relais:1.0\"]}]");
@@ -82,20 +82,20 @@ class ScalewayTest {
     Path image = user.folder.resolve("image.tar");
     Programs.run(Programs.SHORT_TIMEOUT, "tar", "-cf", "" + image, "-C", "" + parts, ".").orFail();
 
-    refuses(group -> group.upgrade(image), "is for arm64, but machine type PLAY2-PICO");
+    assertRefused(group -> group.upgrade(image), "is for arm64, but machine type PLAY2-PICO");
   }
 
   @Test
   void no_machine_is_created_whose_system_is_too_old_for_the_package() throws IOException {
-    refuses(user.upgrade("1.0", 38), "needs glibc 2.38, which debian_bookworm does not have");
+    assertRefused(user.upgrade("1.0", 38), "needs glibc 2.38, which debian_bookworm does not have");
   }
 
   @Test
   void no_machine_is_created_for_wrong_settings_of_another_broker() throws IOException {
-    user.strikesOut("lyon-2");
+    user.removesFromFile("lyon-2");
     user.edits(text -> text.replaceFirst("devices:.*", "image: mosquitto\nsettings: {port: 1}"));
 
-    refuses(ManagedGroup::apply, "'port' cannot be set for mosquitto");
+    assertRefused(ManagedGroup::apply, "'port' cannot be set for mosquitto");
   }
 
   @Test
@@ -119,7 +119,7 @@ class ScalewayTest {
   }
 
   @Test
-  void a_new_authority_of_the_cluster_does_not_concern_devices() throws IOException {
+  void a_new_cluster_ca_does_not_change_the_certificate_for_devices() throws IOException {
     user.runs(user.upgrade("1.0"));
     String serverCertificate = user.host("machine-1").file("server.crt");
 
@@ -129,7 +129,7 @@ class ScalewayTest {
   }
 
   @Test
-  void an_authority_that_was_moved_away_is_not_replaced() throws IOException {
+  void a_missing_device_ca_is_not_replaced() throws IOException {
     user.runs(user.upgrade("1.0"));
     Files.delete(user.files.devicesAuthority());
 

@@ -35,7 +35,7 @@ class GroupFilesTest {
      {provider: ssh, instances: [{name: a, ports: {mqtt: x}}]}     | instances.0.ports.mqtt has the wrong kind
      {provider: local, instances: [{name: a, address: b}, {name: c, address: b}]} | two instances have the port 1883
      """)
-  void a_mistake_is_named_with_its_file(String text, String message) throws IOException {
+  void a_mistake_is_reported_with_its_file(String text, String message) throws IOException {
     Path file = Files.writeString(folder.resolve("lyon.yaml"), text);
 
     assertThatThrownBy(() -> GroupFiles.read(file))

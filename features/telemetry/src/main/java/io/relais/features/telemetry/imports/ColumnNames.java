@@ -34,13 +34,13 @@ final class ColumnNames {
   private final Map<String, String> fixedTags = new HashMap<>();
   private final Map<String, Rule.Mapping> fields = new TreeMap<>();
   private final Map<String, String> requestedTags = new HashMap<>(); // tag name by column
-  private final List<String> texts;
+  private final List<String> textColumns;
   private final Set<String> seen = new HashSet<>();
 
   /// @param stored the rule's measurement in the history, or null if there is none
   ColumnNames(Rule rule, @Nullable Measurement stored, Import.Options options, Findings findings) {
     this.findings = findings;
-    texts = options.texts();
+    textColumns = options.texts();
     levels = List.of(rule.filter().split("/", -1));
     needed = new TreeSet<>(new NamedFilter(rule.filter()).tags());
     for (String tag : options.tags()) {
@@ -124,7 +124,9 @@ final class ColumnNames {
     String name = mapping.name();
     fields.put(
         name,
-        texts.contains(column) || texts.contains(name) ? field(name, Rule.Type.TEXT) : mapping);
+        textColumns.contains(column) || textColumns.contains(name)
+            ? field(name, Rule.Type.TEXT)
+            : mapping);
   }
 
   void addTag(String column) {
@@ -160,7 +162,7 @@ final class ColumnNames {
   /// Removes the tag cells from a row, and returns the row's tags.
   SortedMap<String, String> takeTags(FileRow row) throws Unreadable {
     if (!seen.containsAll(row.cells().keySet()) || !seen.containsAll(row.tags().keySet())) {
-      meet(row);
+      registerColumns(row);
     }
     SortedMap<String, String> found = new TreeMap<>();
     row.tags()
@@ -195,13 +197,13 @@ final class ColumnNames {
     return parts.length == 2 && levels.contains(parts[0]) ? parts[1] : entity;
   }
 
-  private void meet(FileRow row) throws Unreadable {
+  private void registerColumns(FileRow row) throws Unreadable {
     List<String> columns =
         Stream.concat(row.tags().keySet().stream(), row.cells().keySet().stream()).toList();
     seen.addAll(columns);
     if (seen.size() > 10 * Rule.FIELDS_MAX
         || !columns.stream().map(Texts::name).allMatch(Rule::isName)) {
-      throw FileText.wrong(
+      throw FileText.invalid(
           "A file can have up to 2,000 columns, with names of 1 to 200 characters.");
     }
     columns.stream()
@@ -243,7 +245,7 @@ final class ColumnNames {
                                   && entry.getKey().equals(ENTITY_ID)
                                   && !entry.getValue().equals(ENTITY_ID))));
       if (!isThere && !seen.isEmpty() && !(hasMeasurement && tag.equals("measurement"))) {
-        throw FileText.wrong(
+        throw FileText.invalid(
             "There is no column for the tag %1$s. Name one with --tag %1$s=COLUMN, or give all rows one value with --tag %1$s:VALUE.%2$s"
                 .formatted(tag, hint));
       }

@@ -107,7 +107,7 @@ final class CsvRows {
     Set<String> seen = new HashSet<>();
     for (String name : columns) {
       if (!name.isEmpty() && !seen.add(name)) {
-        throw FileText.wrong("Two columns have the same name, " + name + ". Rename one.");
+        throw FileText.invalid("Two columns have the same name, " + name + ". Rename one.");
       }
     }
     if (columns.isEmpty() && text.line() > TITLE_LINES_MAX) {
@@ -151,7 +151,7 @@ final class CsvRows {
 
   private List<@Nullable Object> values(List<String> cells, CsvReader reader) throws Unreadable {
     if (cells.stream().skip(columns.size()).anyMatch(extraCell -> !extraCell.isBlank())) {
-      throw FileText.wrong(
+      throw FileText.invalid(
           "It has %d values, but the header has %d columns."
               .formatted(cells.size(), columns.size()));
     }

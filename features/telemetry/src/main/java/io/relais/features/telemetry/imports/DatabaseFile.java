@@ -51,7 +51,7 @@ final class DatabaseFile implements PointSource {
           point -> {
             String problem = limits.check(point);
             if (problem != null) {
-              throw FileText.wrong(problem + ".");
+              throw FileText.invalid(problem + ".");
             }
             check.take(point);
             findings.see(point);
@@ -137,7 +137,7 @@ final class DatabaseFile implements PointSource {
                 ? "It has no timestamp"
                 : LineParser.problem(point);
         if (problem != null) {
-          throw FileText.wrong(problem + ".");
+          throw FileText.invalid(problem + ".");
         }
         points.add(point, scanner.lineNumber());
       }

@@ -33,7 +33,7 @@ final class ExportContext {
     String next =
         Stream.of(database, retentionPolicy).filter(name -> !name.isEmpty()).collect(joining("."));
     if (source != null && !source.equals(next)) {
-      throw FileText.wrong(
+      throw FileText.invalid(
           "The file has both %s and %s. Export one of them, with -database and -retention."
               .formatted(source, next));
     }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class FieldColumn {
   private static final int SERIES_MAX = 1_000;
   private static final int UNITS_MAX = 50;
-  private static final Pattern UNCLEAR = Pattern.compile("[1-9]\\d{0,2}[.,]\\d{3}");
+  private static final Pattern AMBIGUOUS = Pattern.compile("[1-9]\\d{0,2}[.,]\\d{3}");
 
   /// The suffixes with which Grafana abbreviates numbers.
   private static final Pattern MULTIPLE = Pattern.compile("[kKM]|Mil|Bil|Tri");
@@ -52,8 +52,8 @@ final class FieldColumn {
   private boolean hasBare;
   private Set<Character> marksOfFile = Set.of();
   private @Nullable Character givenMark;
-  private long numbers;
-  private long texts;
+  private long numberCount;
+  private long textCount;
   private String firstText = "";
   private long leftOut;
   private String firstLeftOut = "";
@@ -100,7 +100,7 @@ final class FieldColumn {
     String digits = number.digits();
     int last = Math.max(digits.lastIndexOf('.'), digits.lastIndexOf(','));
     hasWhole |= last < 0 && !digits.equals("0");
-    if (last >= 0 && !isUnclear(digits)) {
+    if (last >= 0 && !isAmbiguous(digits)) {
       char mark = digits.charAt(last);
       hasGroups |=
           digits.chars().filter(character -> character == '.' || character == ',').count() > 1;
@@ -114,17 +114,17 @@ final class FieldColumn {
       String base = units.computeIfAbsent(unit, Unit::of).base();
       if (units.size() > UNITS_MAX
           || (other != null && !requireNonNull(units.get(other)).base().equals(base))) {
-        throw FileText.wrong(
+        throw FileText.invalid(
             "The column %s has both %s and %s. Export it without formatting, name the column that tells them apart with --tag, or keep it with --text."
                 .formatted(name, requireNonNullElse(other, "many units"), unit));
       }
     }
   }
 
-  private static boolean isUnclear(String digits) {
+  private static boolean isAmbiguous(String digits) {
     return digits.length() > 4
         && !Character.isDigit(digits.charAt(digits.length() - 4))
-        && UNCLEAR.matcher(digits).matches();
+        && AMBIGUOUS.matcher(digits).matches();
   }
 
   /// Determines the decimal separator and the unit conversions. Call this after the survey.
@@ -139,7 +139,7 @@ final class FieldColumn {
     if (units.keySet().stream()
         .anyMatch(
             symbol -> MULTIPLE.matcher(symbol).matches() && (hasBare || !symbol.equals("K")))) {
-      throw FileText.wrong(
+      throw FileText.invalid(
           "The column %s has numbers abbreviated with %s. Export it without formatting, or keep it with --text."
               .formatted(name, String.join(" and ", units.keySet())));
     }
@@ -172,7 +172,7 @@ final class FieldColumn {
       return preferred;
     }
     if (unit.isKnown() && Unit.of(preferred).isKnown()) {
-      throw FileText.wrong(
+      throw FileText.invalid(
           "The column %s is in %s, but its field is in %s. Convert it, or give it another name."
               .formatted(name, written, preferred));
     }
@@ -190,7 +190,7 @@ final class FieldColumn {
                 ? cell.toString()
                 : cell);
     if (value instanceof String text) {
-      firstText = texts++ == 0 ? text : firstText;
+      firstText = textCount++ == 0 ? text : firstText;
       if (text.regionMatches(true, 0, "bad", 0, 3)) {
         findings.note(
             name
@@ -200,7 +200,7 @@ final class FieldColumn {
         findings.note("Strings in " + name + " are truncated to 1,024 characters.");
       }
     } else if (value instanceof Number number && Double.isFinite(number.doubleValue())) {
-      numbers++;
+      numberCount++;
       if (number.doubleValue() <= -999 && PLACEHOLDERS.contains(number.doubleValue())) {
         findings.note(
             "%s has %s, which often means \"no value\". It is stored, unless you empty these cells."
@@ -240,7 +240,7 @@ final class FieldColumn {
           : value;
     }
     String digits = written.digits();
-    if (isUnclear(digits) && !isDecimal(digits)) {
+    if (isAmbiguous(digits) && !isDecimal(digits)) {
       text = text.replace(digits, digits.replaceAll("\\D", ""));
     }
     BigDecimal number =
@@ -287,7 +287,7 @@ final class FieldColumn {
               .formatted(name, mark == '.' ? "a point" : "a comma"));
       return false;
     }
-    throw FileText.wrong(
+    throw FileText.invalid(
         "In the column %s, %s could have a decimal or a thousands separator. Specify the decimal separator with --decimal comma or --decimal point."
             .formatted(name, digits));
   }
@@ -296,7 +296,7 @@ final class FieldColumn {
   ///
   /// @return the column's types and units, or null if it has no values
   @Nullable String describe() {
-    if (numbers + texts == 0) {
+    if (numberCount + textCount == 0) {
       findings.note(name + " has no values, and is left out.");
       return null;
     }
@@ -305,18 +305,19 @@ final class FieldColumn {
           "%d values of %s are left out, like \"%s\"."
               .formatted(leftOut, name, Texts.cut(firstLeftOut, 40)));
     }
-    if (texts > 0) {
+    if (textCount > 0) {
       String example = Texts.cut(firstText, 40);
       findings.note(
-          numbers > 0
-              ? "%d values of %s are stored as text, like \"%s\".".formatted(texts, name, example)
+          numberCount > 0
+              ? "%d values of %s are stored as text, like \"%s\"."
+                  .formatted(textCount, name, example)
               : "%s is stored as text, like \"%s\". If it tells series apart, use --tag."
                   .formatted(name, example));
     }
-    return numbers == 0
+    return numberCount == 0
         ? "text"
         : "number"
             + (targets.isEmpty() ? "" : " in " + String.join(", ", new TreeSet<>(targets.values())))
-            + (texts > 0 ? " and text" : "");
+            + (textCount > 0 ? " and text" : "");
   }
 }

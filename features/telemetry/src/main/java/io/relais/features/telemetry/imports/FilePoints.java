@@ -198,7 +198,7 @@ final class FilePoints implements PointSource {
     }
     long conflicts = hidden.conflicts(tags);
     if (hasDatesAlone && !hidden.isRare(conflicts)) {
-      throw FileText.wrong(
+      throw FileText.invalid(
           "Several rows have the same date, and no time of day. Specify the time-of-day column, like"
               + " --time-column Date+Hour, or use --tag for the column that tells series apart.");
     }

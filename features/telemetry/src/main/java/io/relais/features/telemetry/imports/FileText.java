@@ -112,18 +112,18 @@ final class FileText extends Reader {
       }
       isEscaped = !isCsv && next == '\\' && !isEscaped;
       if (text.append((char) next).length() > ROW_CHARS_MAX) {
-        throw wrong("It has more than a million characters, or a quote that is not closed.");
+        throw invalid("It has more than a million characters, or a quote that is not closed.");
       }
     }
     if (isQuoted) {
-      throw wrong("A quote is not closed.");
+      throw invalid("A quote is not closed.");
     }
     return text.isEmpty() ? null : checked(text.toString());
   }
 
   private String checked(String row) throws Unreadable {
     if (row.indexOf(0) >= 0 || (isWindows && GARBLED.matcher(row).find())) {
-      throw wrong(
+      throw invalid(
           "This is not text in UTF-8, UTF-16 or Windows-1252. Save the file as CSV in UTF-8.");
     }
     return row;
@@ -135,7 +135,7 @@ final class FileText extends Reader {
     return line;
   }
 
-  static Unreadable wrong(String sentence) {
+  static Unreadable invalid(String sentence) {
     return new Unreadable(Reason.INVALID_PAYLOAD, sentence);
   }
 

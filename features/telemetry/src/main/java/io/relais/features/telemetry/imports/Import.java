@@ -93,11 +93,11 @@ public final class Import {
           points.check(
               point -> {
                 if (point.timeNanos() < 0) {
-                  throw FileText.wrong(
+                  throw FileText.invalid(
                       "Its time is before 1970, which the history cannot store. Remove it from the file.");
                 }
                 if (TimeUnit.NANOSECONDS.toMillis(point.timeNanos()) < oldestMillis) {
-                  throw FileText.wrong(
+                  throw FileText.invalid(
                       "Its time is older than the rule's retention. Increase the rule's retention or"
                           + " summary retention.");
                 }

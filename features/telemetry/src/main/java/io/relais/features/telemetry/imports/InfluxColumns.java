@@ -26,7 +26,7 @@ final class InfluxColumns {
   private static final Pattern ANNOTATION =
       Pattern.compile("\"?#(group|datatype|default)\"?([,;\\t])");
   private static final Pattern TIME = Pattern.compile("\\d{10,19}|.*T.*Z");
-  private static final Set<String> OF_QUERY = Set.of("result", "table", "_start", "_stop");
+  private static final Set<String> QUERY_COLUMNS = Set.of("result", "table", "_start", "_stop");
 
   private final Map<String, List<String>> annotations = new HashMap<>();
   private final Predicate<String> isKnown;
@@ -54,7 +54,7 @@ final class InfluxColumns {
   /// columns.
   boolean isNextHeader(List<String> cells) throws Unreadable {
     if (isFlux && cells.containsAll(List.of("error", "reference")) && cells.size() <= 3) {
-      throw FileText.wrong("InfluxDB has ended this export with an error. Export again.");
+      throw FileText.invalid("InfluxDB has ended this export with an error. Export again.");
     }
     return isFlux ? cells.contains("_time") : isOfVersion1(cells);
   }
@@ -103,7 +103,7 @@ final class InfluxColumns {
               .map(part -> part.replaceAll("\\\\([ ,=])", "$1"))
               .toList();
       if (parts.size() < 2) {
-        throw FileText.wrong(
+        throw FileText.invalid(
             "The tags column must have values like room=hall,site=lyon, or be renamed.");
       }
       tags.put(parts.getFirst(), parts.getLast());
@@ -119,19 +119,19 @@ final class InfluxColumns {
     for (int i = 0; i < columns.size(); i++) {
       String name = columns.get(i);
       Object value =
-          values.get(i) != null || said("default", i).isEmpty()
+          values.get(i) != null || annotationOf("default", i).isEmpty()
               ? values.get(i)
-              : new PlainValue(said("default", i));
-      String type = said("datatype", i);
+              : new PlainValue(annotationOf("default", i));
+      String type = annotationOf("datatype", i);
       if (value == null || name.isEmpty()) {
         continue;
       }
-      if (OF_QUERY.contains(name)) {
+      if (QUERY_COLUMNS.contains(name)) {
         findings.note("The columns result, table, _start and _stop are left out.");
       } else if (!name.equals("_time")
           && !name.equals("_value")
           && (name.equals("_measurement")
-              || said("group", i).equalsIgnoreCase("true")
+              || annotationOf("group", i).equalsIgnoreCase("true")
               || (!isPivoted && (type.isEmpty() || type.equals("string"))))) {
         tags.put(name, value.toString());
       } else {
@@ -144,7 +144,7 @@ final class InfluxColumns {
     return new FileRow(cells, tags, tags.remove("_measurement"), !isPivoted || !tags.isEmpty());
   }
 
-  private String said(String annotation, int column) {
+  private String annotationOf(String annotation, int column) {
     List<String> all = annotations.getOrDefault(annotation, List.of());
     return column < all.size() ? all.get(column) : "";
   }

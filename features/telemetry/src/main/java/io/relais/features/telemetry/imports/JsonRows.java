@@ -41,7 +41,7 @@ final class JsonRows {
         }
       }
     } catch (JacksonException e) {
-      throw FileText.wrong(
+      throw FileText.invalid(
           "The JSON that follows is invalid or truncated: " + e.getOriginalMessage() + ".");
     }
   }
@@ -59,7 +59,7 @@ final class JsonRows {
         parser.nextToken();
         series.put(key, JsonPayload.next(parser));
         if (hasValues || key.equals("error")) {
-          throw FileText.wrong(
+          throw FileText.invalid(
               "The export is broken at " + key + ": " + series.get(key) + ". Export again.");
         }
       } else if (key.equals("values") && parser.nextToken() == JsonToken.START_ARRAY) {

@@ -132,7 +132,7 @@ final class MessageRows {
       String tag = tagOf(cell.getKey());
       String field = tag == null ? field(prefix, cell.getKey(), topic, wasLine) : null;
       if (tag != null && cells.size() == 1 && row.hasAllTags()) {
-        throw FileText.wrong(
+        throw FileText.invalid(
             "It has only the tag %s, so the other fields of its message would lack that tag. Export all fields of a message in one row, as a query with SELECT * or pivot() does."
                 .formatted(tag));
       } else if (tag != null) {
@@ -156,7 +156,7 @@ final class MessageRows {
       String level = levels.get(fixed.getKey());
       String first = level == null ? null : replacedLevels.putIfAbsent(fixed.getKey(), level);
       if (first != null && !first.equals(level)) {
-        throw FileText.wrong(
+        throw FileText.invalid(
             "--tag %s:%s would merge the topics of %s and %s. Leave it out, or export only one of them."
                 .formatted(fixed.getKey(), fixed.getValue(), first, level));
       }
@@ -174,7 +174,7 @@ final class MessageRows {
     String column = FlattenedNames.flattened(layout.nameField());
     Object name = tags.containsKey(column) ? tags.remove(column) : cells.remove(column);
     if (name == null) {
-      throw FileText.wrong(
+      throw FileText.invalid(
           "It has no column %s, which names the values for this rule. Export all fields of a message in one row, or import the rows unchanged with --tag topic."
               .formatted(column));
     }
@@ -228,7 +228,7 @@ final class MessageRows {
     Optional<String> field = fields.get(key);
     if (field == null) {
       if (fields.size() == FIELDS_MAX) {
-        throw FileText.wrong(
+        throw FileText.invalid(
             "The topics and columns produce more than 10,000 fields. Split the file.");
       }
       String path = wasLine ? column : path(prefix, column, topic);

@@ -35,7 +35,7 @@ final class TimeCells {
 
   /// Whether a cell is a date without a time of day.
   static boolean isDate(String cell) {
-    return DATE.matcher(usualDate(cell)).matches();
+    return DATE.matcher(normalizeDate(cell)).matches();
   }
 
   /// Whether a cell is a time of day, or an interval like `08:00-08:15`.
@@ -84,7 +84,7 @@ final class TimeCells {
   }
 
   /// Normalizes regional date formats that [TimeSpellings] cannot parse.
-  static String usualDate(String cell) {
+  static String normalizeDate(String cell) {
     for (Pattern spelling : List.of(COMPACT_DATE, EAST_ASIAN_DATE)) {
       Matcher date = spelling.matcher(cell);
       if (date.matches()) {
@@ -96,7 +96,7 @@ final class TimeCells {
   }
 
   /// Normalizes a time of day to the format with colons. For an interval, returns its start.
-  static String usualClock(String cell) {
+  static String normalizeClock(String cell) {
     Matcher interval = INTERVAL.matcher(cell);
     if (interval.matches()) {
       return interval.group(1);

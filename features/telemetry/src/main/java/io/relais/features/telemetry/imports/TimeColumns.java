@@ -114,7 +114,7 @@ final class TimeColumns {
     List<String> values = names.stream().map(name -> text(cells.get(name))).toList();
     int dateByValue = given == null ? TimeCells.dateIn(values) : -1;
     if (named.isEmpty() && dateByValue < 0) {
-      throw FileText.wrong("There is no time column. Give its name with --time-column.");
+      throw FileText.invalid("There is no time column. Give its name with --time-column.");
     }
     Predicate<String> hasClock = column -> TimeCells.isClock(text(cells.get(column)));
     Predicate<String> hasDate = column -> TimeCells.isDate(text(cells.get(column)));
@@ -162,7 +162,7 @@ final class TimeColumns {
                     + requireNonNullElse(zoneMatcher.group(2), "")
                         .replaceFirst("^(.)(\\d:)", "$10$2"));
       } catch (DateTimeException e) {
-        throw FileText.wrong(
+        throw FileText.invalid(
             "The header specifies the time zone "
                 + zoneMatcher.group()
                 + ". Set a valid time zone with --time-zone.");
@@ -212,13 +212,13 @@ final class TimeColumns {
     String date =
         first.indexOf(':') < 0 ? first : first.substring(0, Math.max(0, first.lastIndexOf(' ')));
     return new Written(
-        dates == null ? TimeCells.usualDate(date) : date, TimeCells.usualClock(clock));
+        dates == null ? TimeCells.normalizeDate(date) : date, TimeCells.normalizeClock(clock));
   }
 
   private static String take(Map<String, @Nullable Object> cells, String column) throws Unreadable {
     Object cell = cells.remove(column);
     if (cell == null) {
-      throw FileText.wrong("There is no value in the time column " + column + ".");
+      throw FileText.invalid("There is no value in the time column " + column + ".");
     }
     return Trees.text(cell);
   }
@@ -230,7 +230,7 @@ final class TimeColumns {
       hasDayFirst |= Integer.parseInt(date.group(1)) > 12;
       hasMonthFirst |= Integer.parseInt(date.group(2)) > 12;
     } else if (time.first.length() <= 11 && time.first.contains("E+")) {
-      throw FileText.wrong(
+      throw FileText.invalid(
           "A spreadsheet has rounded the time to " + time.first + ". Import the original file.");
     }
   }
@@ -247,7 +247,7 @@ final class TimeColumns {
     // Meters count the hours of a day from 1 to 24.
     boolean endsDay = written.clock != null && written.clock.matches("24(:00){0,2}");
     String time =
-        usual(
+        normalize(
             endsDay
                 ? new Written(written.first, "23" + requireNonNull(written.clock).substring(2))
                 : written);
@@ -269,7 +269,7 @@ final class TimeColumns {
       return nanos;
     } catch (Unreadable e) {
       throw e.reason().equals("wrong-clock")
-          ? FileText.wrong(
+          ? FileText.invalid(
               "The time "
                   + written.text()
                   + " is before the year 2000, or in the future. Numbers are read as Unix timestamps,"
@@ -279,14 +279,14 @@ final class TimeColumns {
   }
 
   private static Unreadable noTime(Written written) {
-    return FileText.wrong(
+    return FileText.invalid(
         "\""
             + Texts.cut(written.text(), 80)
             + "\" is not a time. Specify its format with --time-format, like 'dd/MM/yy HH:mm', choose"
             + " another --time-column, or delete the row if it contains totals.");
   }
 
-  private String usual(Written time) throws Unreadable {
+  private String normalize(Written time) throws Unreadable {
     if (dates != null) {
       try {
         return LocalDate.parse(time.first, dates) + " " + time.clock;
@@ -299,7 +299,7 @@ final class TimeColumns {
       return time.text();
     }
     if (hasDayFirst == hasMonthFirst) {
-      throw FileText.wrong(
+      throw FileText.invalid(
           "Cannot determine whether the day or the month comes first in "
               + time.text()
               + ". Specify the order with --time-format, like 'dd/MM/yyyy HH:mm' or 'M/d/yyyy h:mm a'.");

@@ -30,7 +30,7 @@ final class Batch {
   /// An element, and the message that contains it.
   record Found(Sample sample, Element element) {
     /// Returns the element's values, without the values that it inherits.
-    @Nullable Object own() {
+    @Nullable Object ownValues() {
       return element.levels().getLast();
     }
   }
@@ -102,7 +102,7 @@ final class Batch {
 
   /// Returns the elements, without the values that they inherit.
   List<Part> ownParts() {
-    return found.stream().map(item -> Part.of(item.sample(), item.own())).toList();
+    return found.stream().map(item -> Part.of(item.sample(), item.ownValues())).toList();
   }
 
   /// Returns the keys that are in the elements themselves, and not inherited.
@@ -126,7 +126,7 @@ final class Batch {
     var inner = new ReadingPath(path.steps().subList(steps, depth()));
     return new Batch(samples, path.steps().subList(0, steps), roles)
         .found.stream()
-            .map(item -> Part.of(item.sample(), inner.surroundings(item.own())))
+            .map(item -> Part.of(item.sample(), inner.surroundings(item.ownValues())))
             .toList();
   }
 

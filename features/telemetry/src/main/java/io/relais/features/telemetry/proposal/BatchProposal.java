@@ -96,7 +96,7 @@ final class BatchProposal {
     }
     List<Container> elements = new ArrayList<>();
     for (Batch.Found found : outer.found()) {
-      Object values = found.own();
+      Object values = found.ownValues();
       if (values != null && Trees.isContainer(values)) {
         elements.add(new Container(found.sample(), values));
       }

@@ -168,7 +168,9 @@ record ReadingKeys(
     List<Part> readings = new ArrayList<>();
     for (Batch.Found found : batch.found()) {
       Object values = found.element().values();
-      Part reading = Part.of(found.sample(), Trees.isContainer(found.own()) ? found.own() : values);
+      Part reading =
+          Part.of(
+              found.sample(), Trees.isContainer(found.ownValues()) ? found.ownValues() : values);
       for (String key : keys) {
         String inherited = Trees.textAt(values, key);
         String text = inherited == null ? found.element().textInParent(key) : inherited;

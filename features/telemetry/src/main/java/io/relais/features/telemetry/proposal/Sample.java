@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param format the format that a rule must specify to decode the message in this way
 /// @param payload the decoded payload, whose tree is null if the message is unreadable
 record Sample(Arrival arrival, Format format, Decoded payload) {
-  private static final int LOOKED_CHARS_MAX = 2_000;
+  private static final int INSPECTED_CHARS_MAX = 2_000;
   private static final String PAIR =
       "[\\p{L}_][\\p{L}\\d_.-]*+ ?[=:] ?(?:[-+]?\\d++,\\d++|(?<==)[^\\s,;&|=]*+|[^\\s,;&|=:]++)(?: ?[°%]\\w?)?";
   private static final Pattern PAIRS = Pattern.compile(PAIR + "(?:[\\s,;&|]++" + PAIR + ")*+;?");
@@ -47,9 +47,9 @@ record Sample(Arrival arrival, Format format, Decoded payload) {
 
   private static Format formatOf(Arrival arrival, Decoder decoder) {
     byte[] bytes = arrival.message().payload();
-    String text = new String(bytes, 0, Math.min(bytes.length, LOOKED_CHARS_MAX), UTF_8).trim();
+    String text = new String(bytes, 0, Math.min(bytes.length, INSPECTED_CHARS_MAX), UTF_8).trim();
     try {
-      Decoded binary = decoder.reveal(arrival);
+      Decoded binary = decoder.decodeForDisplay(arrival);
       if (binary != null) {
         return binary.format();
       }

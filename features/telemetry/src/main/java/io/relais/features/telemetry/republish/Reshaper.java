@@ -45,7 +45,7 @@ public final class Reshaper {
   private static final String PUBLISHER = "$rule";
   private static final int RULES_MAX = 4;
   private static final int MESSAGES_MAX = 1_000;
-  private static final int MORE_BYTES_MAX = 1 << 20;
+  private static final int EXTRA_BYTES_MAX = 1 << 20;
 
   /// @param message the message to publish, without an expiry
   /// @param content the message's payload, without the added time and publisher
@@ -305,7 +305,7 @@ public final class Reshaper {
       bytes += message.bytes();
       if (body.length > payloadBytesMax
           || outputs.size() == MESSAGES_MAX
-          || bytes - original.bytes() > MORE_BYTES_MAX) {
+          || bytes - original.bytes() > EXTRA_BYTES_MAX) {
         throw new Unreadable(
             Reason.TOO_LARGE,
             "The result has more than 1,000 messages, is 1 MiB larger than the original, or has a payload above limits.payload-bytes.");

@@ -84,7 +84,8 @@ final class EntryReader {
     }
     if (sink instanceof History && !points.rows().isEmpty()) {
       Unreadable grown =
-          growth.see(arrival.topic(), entry.message().publisher(), points.rows().getFirst().tags());
+          growth.observe(
+              arrival.topic(), entry.message().publisher(), points.rows().getFirst().tags());
       if (grown != null) {
         active.errors().onNotice(entry, grown);
       }

@@ -120,7 +120,7 @@ final class Follower implements Worker.Task {
     final ArrayDeque<StreamBlock.Entry> page = new ArrayDeque<>();
     long end; // end offset of the messages that the schedule has released
     boolean isEndSynced;
-    boolean hasAskedSink;
+    boolean hasSinkOffset;
     boolean triesAlone;
     boolean couldSkip;
     long dueNanos = clock.nanos();
@@ -254,7 +254,7 @@ final class Follower implements Worker.Task {
           && stream.bytes() < PAGE_BYTES / 16
           && !place.triesAlone
           && place.delivery.problem() == null) {
-        if (place.hasAskedSink || firstBatches++ < FIRST_BATCHES_MAX) {
+        if (place.hasSinkOffset || firstBatches++ < FIRST_BATCHES_MAX) {
           small.add(place);
         }
       } else if (isDue) {
@@ -265,7 +265,7 @@ final class Follower implements Worker.Task {
     places.keySet().retainAll(followed);
     failures.setWaiting(isWaiting());
     if (!worker.isStopped() && task.isOnDuty.getAsBoolean()) {
-      outage.see(problem());
+      outage.update(problem());
     }
     return hasWritten || firstBatches > FIRST_BATCHES_MAX;
   }
@@ -363,7 +363,7 @@ final class Follower implements Worker.Task {
           ? write(prepare(place, send))
           : null;
     } catch (IOException | RuntimeException e) {
-      place.hasAskedSink = false; // the sink may have stored the batch despite the error
+      place.hasSinkOffset = false; // the sink may have stored the batch despite the error
       Answer answer =
           e instanceof Sink.TryLater later
               ? new Answer.NotNow(forOperators(e), later.pause())
@@ -374,7 +374,7 @@ final class Follower implements Worker.Task {
 
   /// @return whether the sink was ahead, so that messages were skipped
   private boolean skipsStored(Place place) throws IOException {
-    long sinkOffset = place.hasAskedSink ? 0 : offsetOfSink(place);
+    long sinkOffset = place.hasSinkOffset ? 0 : offsetOfSink(place);
     if (sinkOffset <= place.offset) {
       return false;
     }
@@ -386,7 +386,7 @@ final class Follower implements Worker.Task {
     place.delivery.onSent(attempt.send);
     switch (place.delivery.onAnswer(attempt.send, attempt.answer)) {
       case SETTLE -> place.commits.put(attempt.send.below(), attempt.commit);
-      case SKIP -> skipFirst(place, ((Answer.Failure) attempt.answer).why());
+      case SKIP -> skipFirst(place, ((Answer.Failure) attempt.answer).reason());
       case KEEP -> {
         String problem = place.delivery.problem();
         if (problem != null) {
@@ -420,7 +420,7 @@ final class Follower implements Worker.Task {
   private long offsetOfSink(Place place) throws IOException {
     long sinkOffset = sink.offset(place.active.rule().name(), place.stream);
     long end = endsAtStart.getOrDefault(place.stream, Long.MAX_VALUE);
-    place.hasAskedSink = true;
+    place.hasSinkOffset = true;
     if (sinkOffset <= end) {
       endsAtStart.remove(place.stream);
     }
@@ -531,7 +531,7 @@ final class Follower implements Worker.Task {
       } catch (IOException | RuntimeException e) {
         lastError = new LastError(forOperators(e), clock.instant());
         for (Place place : all) {
-          place.hasAskedSink = false;
+          place.hasSinkOffset = false;
           place.triesAlone = true;
         }
         return;

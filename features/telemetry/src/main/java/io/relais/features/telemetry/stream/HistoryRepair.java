@@ -40,9 +40,9 @@ final class HistoryRepair {
   private static final String COVERAGE = "history coverage";
   private static final String FILES = "history";
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
-  private static final Duration AFTER_FAILURE = Duration.ofSeconds(30);
-  private static final Duration CATCHES_UP_MAX = Duration.ofSeconds(3);
-  private static final Duration ASKS_EACH = Duration.ofMillis(100);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(30);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final Clock clock;
   private final Store store;
@@ -52,12 +52,12 @@ final class HistoryRepair {
   private final Lane lane;
   private final Set<String> compared = new HashSet<>();
   private Set<Curves.Gap> knownGaps = Set.of();
-  private final Interval looks;
+  private final Interval checkInterval;
 
   /// @param follower the name under which the history follows streams
   HistoryRepair(Store store, Transfers transfers, History history, String follower, Clock clock) {
     this.clock = clock;
-    looks = new Interval(clock, CHECK_INTERVAL);
+    checkInterval = new Interval(clock, CHECK_INTERVAL);
     this.store = store;
     this.transfers = transfers;
     this.history = history;
@@ -84,7 +84,7 @@ final class HistoryRepair {
 
   /// @return whether the history was replaced
   boolean poll() throws IOException, InterruptedException {
-    if (!looks.tryStart()) {
+    if (!checkInterval.tryStart()) {
       return false;
     }
 
@@ -98,7 +98,7 @@ final class HistoryRepair {
     }
     knownGaps = gaps;
     for (String other : others()) {
-      if (!compared.contains(other) && transfers.isKnownBy(other) && repairsFrom(other, local)) {
+      if (!compared.contains(other) && transfers.isKnownBy(other) && tryRepairFrom(other, local)) {
         return true;
       }
     }
@@ -112,8 +112,8 @@ final class HistoryRepair {
     return others;
   }
 
-  private boolean repairsFrom(String other, Coverage local) throws InterruptedException {
-    Coverage remote = ask(other);
+  private boolean tryRepairFrom(String other, Coverage local) throws InterruptedException {
+    Coverage remote = requestCoverage(other);
     if (remote == null) {
       return false;
     }
@@ -122,12 +122,12 @@ final class HistoryRepair {
       return false;
     }
     long start = clock.nanos();
-    while (remote != null && !isAsFar(remote, local)) {
-      Thread.sleep(ASKS_EACH);
-      remote = clock.nanos() - start < CATCHES_UP_MAX.toNanos() ? ask(other) : null;
+    while (remote != null && !hasCaughtUp(remote, local)) {
+      Thread.sleep(POLL_INTERVAL);
+      remote = clock.nanos() - start < CATCH_UP_TIMEOUT.toNanos() ? requestCoverage(other) : null;
     }
-    if (remote == null || !copies(other)) {
-      looks.endAfter(AFTER_FAILURE);
+    if (remote == null || !tryCopyFrom(other)) {
+      checkInterval.endAfter(RETRY_DELAY);
       return false;
     }
     var caughtUp = new CountDownLatch(1); // the copy may be ahead of this node's streams
@@ -140,7 +140,7 @@ final class HistoryRepair {
 
   /// @return the other node's coverage, or null if that node does not respond, for example during
   ///   its startup
-  private @Nullable Coverage ask(String other) {
+  private @Nullable Coverage requestCoverage(String other) {
     try {
       return transfers.ask(other, COVERAGE, (in, unused) -> Coverage.read(in));
     } catch (IOException e) {
@@ -165,7 +165,7 @@ final class HistoryRepair {
 
   /// Whether the other node's history has every message that the streams no longer keep for this
   /// node's history.
-  private boolean isAsFar(Coverage remote, Coverage local) {
+  private boolean hasCaughtUp(Coverage remote, Coverage local) {
     for (Map.Entry<String, Coverage.Part> entry : remote.parts().entrySet()) {
       Coverage.Part part = entry.getValue();
       Coverage.Part localPart = local.parts().get(entry.getKey());
@@ -187,7 +187,7 @@ final class HistoryRepair {
     return position == null ? -1 : position.offset();
   }
 
-  private boolean copies(String other) {
+  private boolean tryCopyFrom(String other) {
     LOG.info("Copying the history of {}, which is more complete than this node's history", other);
     try {
       history.replace(

@@ -20,8 +20,8 @@ final class SeriesGrowth {
   private final Set<String> topics = new HashSet<>();
   private final Set<String> clients = new HashSet<>();
   private int repeats;
-  private long quietLooks;
-  private long pause;
+  private long passedChecks;
+  private long messagesToSkip;
 
   SeriesGrowth(Predicate<SortedMap<String, String>> isStored) {
     this.isStored = isStored;
@@ -30,9 +30,10 @@ final class SeriesGrowth {
   /// @param tags the tags of the message's first point
   /// @return a warning, at most once per [#MESSAGES] messages that create a series, or null if
   ///   there is nothing to report
-  @Nullable Unreadable see(String topic, @Nullable String client, SortedMap<String, String> tags) {
-    if (pause > 0) {
-      pause--;
+  @Nullable Unreadable observe(
+      String topic, @Nullable String client, SortedMap<String, String> tags) {
+    if (messagesToSkip > 0) {
+      messagesToSkip--;
       return null;
     }
     repeats += recent.add(tags) ? 0 : 1;
@@ -45,9 +46,9 @@ final class SeriesGrowth {
     boolean grows =
         isNew && Math.min(topics.size(), clients.size()) <= MESSAGES / 4 && !isStored.test(tags);
     Unreadable notice = grows ? describe(tags) : null;
-    pause =
+    messagesToSkip =
         // back off, so that a healthy rule has little overhead
-        grows ? 0 : Math.min(++quietLooks, 20) * MESSAGES;
+        grows ? 0 : Math.min(++passedChecks, 20) * MESSAGES;
     repeats = 0;
     recent.clear();
     topics.clear();

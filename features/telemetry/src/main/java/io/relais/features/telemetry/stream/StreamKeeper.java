@@ -38,8 +38,8 @@ final class StreamKeeper {
   /// been down for weeks.
   private static final long GRACE_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
-  private static final long LOSS_TOLD_MILLIS = TimeUnit.MINUTES.toMillis(1);
-  private static final long ANSWER_SECONDS = 10;
+  private static final long LOSS_REPORT_MILLIS = TimeUnit.MINUTES.toMillis(1);
+  private static final long RESPONSE_TIMEOUT_SECONDS = 10;
 
   private record Loss(long messages, long toldUntilMillis) {}
 
@@ -49,7 +49,7 @@ final class StreamKeeper {
   private final long startMillis;
   private final Map<Long, Loss> losses = new HashMap<>(); // by stream ID
   private final IdentityHashMap<Rule, String> filters = new IdentityHashMap<>();
-  private CountDownLatch answered = new CountDownLatch(0);
+  private CountDownLatch lastResponse = new CountDownLatch(0);
 
   StreamKeeper(Store store) {
     this.store = store;
@@ -95,16 +95,18 @@ final class StreamKeeper {
 
   /// Requests a stream for each rule in the settings. When this method returns, the store is
   /// recording messages for these rules, unless the cluster has no quorum.
-  void want(TelemetrySettings settings) throws InterruptedException {
-    if (settings.rules().isEmpty() && store.streams().all().isEmpty() && answered.getCount() == 0) {
+  void requestStreams(TelemetrySettings settings) throws InterruptedException {
+    if (settings.rules().isEmpty()
+        && store.streams().all().isEmpty()
+        && lastResponse.getCount() == 0) {
       return;
     }
     if (store.leads()) {
       submit(new Command.TrimStreams(bytesMax(settings), 0));
     }
     store.streams().all().forEach(stream -> warnOfDeletedBacklog(stream, settings.rules()));
-    submit(wanted(settings.rules()));
-    if (!answered.await(ANSWER_SECONDS, TimeUnit.SECONDS)) {
+    submit(wantStreamsCommand(settings.rules()));
+    if (!lastResponse.await(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       LOG.warn("The data rules will take effect when the store responds again");
     }
   }
@@ -127,7 +129,7 @@ final class StreamKeeper {
         : rule.topicFilter();
   }
 
-  private Command wanted(List<Rule> rules) {
+  private Command wantStreamsCommand(List<Rule> rules) {
     Set<Rule> current = Collections.newSetFromMap(new IdentityHashMap<>());
     current.addAll(rules);
     filters.keySet().retainAll(current);
@@ -147,11 +149,11 @@ final class StreamKeeper {
   /// Called several times per second. Submits a command only if there is something to do.
   void poll(TelemetrySettings settings) {
     List<StreamState> streams = store.streams().all();
-    if (answered.getCount() > 0 || streams.isEmpty() && settings.rules().isEmpty()) {
+    if (lastResponse.getCount() > 0 || streams.isEmpty() && settings.rules().isEmpty()) {
       return;
     }
     if (!settings.rules().stream().allMatch(this::hasFollowers)) {
-      submit(wanted(settings.rules())); // the cluster membership has changed
+      submit(wantStreamsCommand(settings.rules())); // the cluster membership has changed
     }
     if (!store.leads()) {
       return;
@@ -195,7 +197,7 @@ final class StreamKeeper {
 
   private void submit(Command command) {
     var latch = new CountDownLatch(1);
-    answered = latch;
+    lastResponse = latch;
     lane.submit(command, unused -> latch.countDown());
     lane.flush();
   }
@@ -252,7 +254,7 @@ final class StreamKeeper {
           stream.name());
     }
     var loss =
-        new Loss(lost, lost > before.messages ? now + LOSS_TOLD_MILLIS : before.toldUntilMillis);
+        new Loss(lost, lost > before.messages ? now + LOSS_REPORT_MILLIS : before.toldUntilMillis);
     losses.put(stream.id(), loss);
     return now < loss.toldUntilMillis;
   }

@@ -87,7 +87,7 @@ public final class Telemetry implements AutoCloseable {
   private volatile List<Trouble> backlogs = List.of();
   private volatile TelemetrySettings settings;
   private boolean hasBegun;
-  private boolean isLooking;
+  private boolean checksStarted;
 
   /// Nothing runs before the first call to [#change]. Until then, the streams from the previous run
   /// keep recording.
@@ -183,12 +183,13 @@ public final class Telemetry implements AutoCloseable {
     republish();
     changeSinks();
     try {
-      keeper.want(settings);
+      keeper.requestStreams(settings);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    if (!isLooking && (store.isShared() || !store.streams().all().isEmpty() || !rules.isEmpty())) {
-      isLooking = true;
+    if (!checksStarted
+        && (store.isShared() || !store.streams().all().isEmpty() || !rules.isEmpty())) {
+      checksStarted = true;
       checks.start();
     }
     checks.wake();

@@ -48,7 +48,7 @@ final class ValueAlarms implements Sink {
   private static final long HEAP_BYTES_MAX = 48 << 20;
   private static final int LISTED_MAX = 20;
   private static final int ALL_LISTED_MAX = 400;
-  private static final long FORGOTTEN_MILLIS = TimeUnit.DAYS.toMillis(30);
+  private static final long FORGET_AFTER_MILLIS = TimeUnit.DAYS.toMillis(30);
   private static final long NEVER = Long.MAX_VALUE;
 
   /// The time that devices have to reconnect after startup before their silence raises an alarm.
@@ -95,7 +95,7 @@ final class ValueAlarms implements Sink {
     boolean hasFutureValue;
     double value; // the last value that was beyond a threshold
     long beyondSinceMillis = NEVER;
-    boolean isUntold; // the condition was met since the last check, perhaps only briefly
+    boolean isUnreported; // the condition was met since the last check, perhaps only briefly
     boolean isListed; // the series has its own alarm, which no other series can displace
   }
 
@@ -207,7 +207,7 @@ final class ValueAlarms implements Sink {
   private void learn(Key key, Watch watch, Point point) {
     long wall = clock.millis();
     long age = Math.max(0, wall - TimeUnit.NANOSECONDS.toMillis(point.timeNanos()));
-    see(key, watch, point, wall, wall - age, steadyMillis.getAsLong() - age);
+    observe(key, watch, point, wall, wall - age, steadyMillis.getAsLong() - age);
   }
 
   @Override
@@ -220,7 +220,7 @@ final class ValueAlarms implements Sink {
       for (Point point : batch.points()) {
         long pointMillis = TimeUnit.NANOSECONDS.toMillis(point.timeNanos());
         long arrival = Math.min(Math.max(pointMillis, batch.firstMillis()), batch.lastMillis());
-        see(
+        observe(
             key,
             watch,
             point,
@@ -237,7 +237,7 @@ final class ValueAlarms implements Sink {
   }
 
   /// @param latestMillis the latest plausible timestamp of the point
-  private void see(
+  private void observe(
       Key rule, Watch watch, Point point, long latestMillis, long arrivalMillis, long now) {
     Rule.Condition condition = rule.condition;
     Point.Field field = field(condition, point);
@@ -275,7 +275,7 @@ final class ValueAlarms implements Sink {
         || condition.below() != null && field.number() < condition.below()) {
       series.value = field.number();
       series.beyondSinceMillis = Math.min(series.beyondSinceMillis, now);
-      series.isUntold |= now - series.beyondSinceMillis >= condition.duration().toMillis();
+      series.isUnreported |= now - series.beyondSinceMillis >= condition.duration().toMillis();
     } else if (!isHeld(condition, series, field.number(), now)) {
       series.beyondSinceMillis = NEVER;
     }
@@ -297,7 +297,7 @@ final class ValueAlarms implements Sink {
       series.hasFutureValue = false;
       series.pointNanos = 0;
       series.beyondSinceMillis = NEVER;
-      series.isUntold = false;
+      series.isUnreported = false;
     }
     return false;
   }
@@ -351,7 +351,7 @@ final class ValueAlarms implements Sink {
     List<Trouble> found = new ArrayList<>();
     heapBytes = 0;
     Map<Key, Map<String, Watched>> met = new LinkedHashMap<>();
-    watches.forEach((key, watch) -> met.put(key, meeting(key, watch, seenUpToMillis(key))));
+    watches.forEach((key, watch) -> met.put(key, seriesMeeting(key, watch, seenUpToMillis(key))));
     chooseListed(met.values());
     met.forEach((key, series) -> describe(key, series, seenUpToMillis(key), found));
     if (heapBytes >= HEAP_BYTES_MAX) {
@@ -413,20 +413,20 @@ final class ValueAlarms implements Sink {
   }
 
   /// Returns the series that meet a condition.
-  private Map<String, Watched> meeting(Key key, Watch watch, long now) {
+  private Map<String, Watched> seriesMeeting(Key key, Watch watch, long now) {
     long limit = key.limitMillis();
-    watch.series.values().removeIf(series -> now - series.seenMillis - FORGOTTEN_MILLIS > limit);
+    watch.series.values().removeIf(series -> now - series.seenMillis - FORGET_AFTER_MILLIS > limit);
     Map<String, Watched> met = new LinkedHashMap<>();
     watch.series.forEach(
         (id, series) -> {
           heapBytes += heapBytes(id);
           boolean isMet =
               key.condition.silence() == null
-                  ? series.isUntold || series.beyondSinceMillis <= now - limit
+                  ? series.isUnreported || series.beyondSinceMillis <= now - limit
                   : now - series.seenMillis >= limit
                       && now - watch.sinceMillis >= Math.min(limit, GRACE_MILLIS);
           isMet = isMet && !(ended.hasAny(key.rule) && hasEnded(key, Series.tags(id), series));
-          series.isUntold = false;
+          series.isUnreported = false;
           series.isListed &= isMet;
           if (isMet) {
             met.put(id, series);
@@ -462,7 +462,7 @@ final class ValueAlarms implements Sink {
     met.forEach(
         (id, series) -> {
           if (series.isListed) {
-            String subject = name + shown(Series.tags(id));
+            String subject = name + formatTags(Series.tags(id));
             Trouble trouble =
                 isOfSilence
                     ? silent(subject, key.condition, now - series.seenMillis, limit)
@@ -485,7 +485,7 @@ final class ValueAlarms implements Sink {
     }
   }
 
-  private static String shown(Map<String, String> tags) {
+  private static String formatTags(Map<String, String> tags) {
     return tags.entrySet().stream()
         .map(tag -> " " + tag.getKey() + ":" + tag.getValue().replaceAll("\\p{Cc}", "?"))
         .collect(Collectors.joining());

@@ -113,7 +113,7 @@ class DatabaseFileTest {
           m v=1 1772366400 | Export them in nanoseconds
           ;# CONTEXT-DATABASE:a;m v=1 T0;# CONTEXT-DATABASE:b;m v=1 T0 | has both a and b
           """)
-  void a_wrong_file_is_refused_with_the_reason(String lines, String reason) {
+  void an_invalid_file_is_refused_with_the_reason(String lines, String reason) {
     assertThatThrownBy(() -> check(lines.replace(';', '\n')))
         .isInstanceOf(QueryException.class)
         .hasMessageContainingAll(reason, "Nothing was imported");

@@ -45,10 +45,10 @@ class FilePointsTest {
 
   @ParameterizedTest
   @MethodSource("files")
-  void a_file_gives_its_true_values_or_a_refusal_that_helps(String sample) throws Exception {
+  void a_file_gives_the_expected_points_or_a_helpful_error(String sample) throws Exception {
     String title = sample.substring(0, sample.indexOf('\n'));
     String[] parts = sample.substring(title.length() + 1).split("--- \\w+\n", -1);
-    for (byte[] saved : savings(parts[0])) {
+    for (byte[] saved : savedVariants(parts[0])) {
       FilePoints file = open(saved, title);
       List<String> points = new ArrayList<>();
       if (sample.contains("--- refused")) {
@@ -66,16 +66,16 @@ class FilePointsTest {
   }
 
   @Test
-  void another_code_page_and_a_cut_archive_are_refused() throws IOException {
+  void an_unsupported_code_page_and_a_truncated_archive_are_refused() throws IOException {
     FilePoints cyrillic =
         open("time,Температура\n2026-03-01,1".getBytes(Charset.forName("windows-1251")), "");
     assertThatThrownBy(() -> cyrillic.check(_ -> {})).hasMessageContaining("CSV in UTF-8");
 
-    FilePoints cut = open(Arrays.copyOf(savings("time,t\n2026-03-01,1").getLast(), 20), "");
+    FilePoints cut = open(Arrays.copyOf(savedVariants("time,t\n2026-03-01,1").getLast(), 20), "");
     assertThatThrownBy(() -> cut.check(_ -> {})).hasMessageContaining("truncated");
   }
 
-  private static List<byte[]> savings(String text) throws IOException {
+  private static List<byte[]> savedVariants(String text) throws IOException {
     var packed = new ByteArrayOutputStream();
     try (var gzip = new GZIPOutputStream(packed)) {
       gzip.write(text.getBytes(UTF_8));

@@ -105,7 +105,7 @@ class TelegrafImportTest {
   }
 
   @Test
-  void the_history_tells_which_underscores_are_nesting() throws Exception {
+  void existing_history_columns_decide_which_underscores_mean_nesting() throws Exception {
     String rule = "{'filter': 'shelly/{device}'}";
     stored(Column.Kind.NUMBER, "aenergy.total", "AC_Power");
 
@@ -115,7 +115,7 @@ class TelegrafImportTest {
   }
 
   @Test
-  void the_columns_of_an_earlier_import_do_not_attract_the_rows() throws Exception {
+  void rows_go_to_the_live_columns_instead_of_the_columns_of_an_earlier_import() throws Exception {
     stored(Column.Kind.TAG, "device", "host", "topic");
     stored(Column.Kind.NUMBER, "ENERGY_Total", "ENERGY.Total");
 
@@ -158,7 +158,7 @@ class TelegrafImportTest {
   }
 
   @Test
-  void a_tag_that_tells_devices_of_one_topic_apart_is_kept() throws Exception {
+  void a_tag_that_distinguishes_devices_on_one_topic_is_kept() throws Exception {
     String file = line("radio,id=1", "t=5") + line("radio,id=2", "t=6").replace("=pi", "=nas");
 
     assertThat(imported("{'filter': 'radio'}", file))

@@ -46,7 +46,7 @@ class LineParserTest {
   }
 
   @Test
-  void it_accepts_windows_line_endings_and_unsigned_integers() throws IOException {
+  void windows_line_endings_and_unsigned_integers_are_accepted() throws IOException {
     assertThat(parse("m a=1u\r\n\r\nm a=\"x\r\ny\" 2\r\nm a=9223372036854775808u\r\n"))
         .containsExactly(
             "a=1i 7",
@@ -55,8 +55,7 @@ class LineParserTest {
   }
 
   @Test
-  void it_refuses_what_a_database_cannot_store_and_continues_with_the_next_line()
-      throws IOException {
+  void a_line_that_a_database_cannot_store_is_refused_and_parsing_continues() throws IOException {
     assertThat(
             parse(
                 String.join(

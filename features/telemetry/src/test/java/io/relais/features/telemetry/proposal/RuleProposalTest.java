@@ -62,7 +62,7 @@ class RuleProposalTest {
       N/0a0b/battery/1/Soc                                    | {"t":1} | N/{portal}/{service}/{instance}/{field}
       homie/probe/temperature/degrees                         | 1       | homie/{device}/{node}/{field}
       """)
-  void levels_get_names(String topics, String payload, String filter) {
+  void topic_levels_get_names_in_the_proposed_filter(String topics, String payload, String filter) {
     assertThat(propose(Stream.of(topics.split(" ")).map(topic -> message(topic, payload))).filter())
         .isEqualTo(filter);
   }
@@ -124,24 +124,24 @@ class RuleProposalTest {
   @CsvSource(
       delimiter = '|',
       value = {"950 W | 1.2 kW", "1.234,5 kWh | 1.235 kWh", "1,234 kWh | 1,234.5 kWh"})
-  void texts_that_would_be_wrong_numbers_get_no_type(String first, String second) {
+  void strings_that_would_convert_to_wrong_numbers_get_no_type(String first, String second) {
     assertThat(propose(Stream.of(message("a", first), message("a", second))).fields()).isEmpty();
   }
 
   @Test
-  void a_clock_time_among_pairs_does_not_hide_them() {
+  void a_clock_time_among_key_value_pairs_does_not_prevent_detecting_the_format() {
     assertThat(propose(Stream.of(message("a", "p1=1,w1=23,f1=23:59,e1="))).layout().format())
         .isEqualTo(Format.PAIRS);
   }
 
   @Test
-  void a_time_after_a_dash_is_no_offset() {
+  void a_time_after_a_dash_is_not_read_as_a_zone_offset() {
     assertThat(TimeSpellings.read("2026-12-29-16:55:21"))
         .isEqualTo(TimeSpellings.read("2026-12-29 16:55:21"));
   }
 
   @Test
-  void a_time_counts_also_if_its_value_is_wrapped() {
+  void a_time_field_is_detected_even_if_its_value_is_wrapped_in_an_object() {
     String payload = "{'id':{'val':'%s'},'ts':{'val':'%s'},'u':{'val':'3.5'}}".replace('\'', '"');
     Rule rule =
         propose(

@@ -26,7 +26,7 @@ class ReshaperTest {
     return SampleRules.air("'republish': {" + keys + "}");
   }
 
-  private List<String> at(int second, String payload) throws Unreadable {
+  private List<String> reshapeAt(int second, String payload) throws Unreadable {
     var message =
         new Message(
             "air/attic",
@@ -48,28 +48,29 @@ class ReshaperTest {
   @Test
   void split_gives_each_value_a_topic() throws Unreadable {
     rule = republishing("'topic': 'out/{room}', 'split': true");
-    assertThat(at(0, "{'t': 21.5, 'door': 'open'}"))
+    assertThat(reshapeAt(0, "{'t': 21.5, 'door': 'open'}"))
         .containsExactly("out/attic/t 21.5", "out/attic/door open");
   }
 
   @Test
   void a_rule_ignores_its_own_output_and_reports_a_longer_loop() throws Unreadable {
     publisher = "$rule/air";
-    assertThat(at(0, "1")).isEmpty();
+    assertThat(reshapeAt(0, "1")).isEmpty();
     publisher = "$rule/air/other";
-    assertThatThrownBy(() -> at(0, "1"))
+    assertThatThrownBy(() -> reshapeAt(0, "1"))
         .hasMessageContaining("has passed through the rules air, other");
   }
 
   @Test
   void a_result_above_the_limit_is_reported() {
-    assertThatThrownBy(() -> at(0, "x".repeat(101))).hasMessageContaining("limits.payload-bytes");
+    assertThatThrownBy(() -> reshapeAt(0, "x".repeat(101)))
+        .hasMessageContaining("limits.payload-bytes");
   }
 
   @Test
-  void a_throttle_holds_back_values_but_no_deletion() throws Unreadable {
+  void a_throttle_holds_back_values_but_not_deletions() throws Unreadable {
     rule = republishing("'topic': 'out', 'throttle': '10s'");
-    assertThat(List.of(at(0, "1"), at(9, "2"), at(10, "3"), at(11, "")))
+    assertThat(List.of(reshapeAt(0, "1"), reshapeAt(9, "2"), reshapeAt(10, "3"), reshapeAt(11, "")))
         .extracting(List::size)
         .containsExactly(1, 0, 1, 1);
   }
@@ -77,7 +78,8 @@ class ReshaperTest {
   @Test
   void an_unchanged_value_is_renewed_before_it_expires() throws Unreadable {
     rule = republishing("'topic': 'out', 'on-change': true, 'expiry': '1m'");
-    assertThat(List.of(at(0, "1"), at(29, "1"), at(30, "1"), at(31, "2")))
+    assertThat(
+            List.of(reshapeAt(0, "1"), reshapeAt(29, "1"), reshapeAt(30, "1"), reshapeAt(31, "2")))
         .extracting(List::size)
         .containsExactly(1, 0, 1, 1);
   }
@@ -85,10 +87,10 @@ class ReshaperTest {
   @Test
   void a_value_that_the_store_has_refused_counts_as_not_sent() throws Unreadable {
     rule = republishing("'topic': 'out', 'on-change': true");
-    at(0, "1");
-    at(1, "2");
+    reshapeAt(0, "1");
+    reshapeAt(1, "2");
     throttle.settle(1);
-    assertThat(at(2, "1")).isEmpty();
-    assertThat(at(3, "2")).containsExactly("out 2");
+    assertThat(reshapeAt(2, "1")).isEmpty();
+    assertThat(reshapeAt(3, "2")).containsExactly("out 2");
   }
 }

@@ -45,7 +45,7 @@ class FollowerTest {
             throw new IllegalStateException(failure);
           });
   private final Lane lane = store.lane(Runnable::run);
-  private final List<Integer> taken = new ArrayList<>();
+  private final List<Integer> accepted = new ArrayList<>();
   private final Follower follower;
   private IntPredicate refuses = n -> n < 0;
   private IntPredicate failsAt = _ -> false;
@@ -64,7 +64,7 @@ class FollowerTest {
         if (refuses.test(number(entry))) {
           rejections.refuse(entry, "bad");
         } else {
-          taken.add(number(entry));
+          accepted.add(number(entry));
         }
       }
     }
@@ -168,18 +168,18 @@ class FollowerTest {
   }
 
   @Test
-  void a_message_waits_for_the_next_sync_and_reading_it_causes_no_further_one() throws Exception {
+  void a_message_waits_for_the_next_sync_and_reading_it_causes_no_extra_sync() throws Exception {
     batchSyncs();
     record(0);
     runTwoMinutes();
-    assertThat(taken).isEmpty();
+    assertThat(accepted).isEmpty();
 
     awaitStore();
     long syncs = store.syncs().count();
     record(1);
     runTwoMinutes();
 
-    assertThat(taken).containsExactly(0);
+    assertThat(accepted).containsExactly(0);
     assertThat(store.syncs().count()).isEqualTo(syncs);
   }
 
@@ -191,13 +191,13 @@ class FollowerTest {
     assertThat(follower.flush(_ -> true, false).getAsBoolean()).as("nothing is synced").isTrue();
     assertThat(follower.flush(_ -> true, true).getAsBoolean()).isFalse();
     follower.step();
-    assertThat(taken).containsExactly(0);
+    assertThat(accepted).containsExactly(0);
     assertThat(store.syncs().count()).isEqualTo(syncs + 1);
 
     IntStream.rangeClosed(1, 100).forEach(this::record);
     follower.step();
 
-    assertThat(taken).isEqualTo(numbers(101));
+    assertThat(accepted).isEqualTo(numbers(101));
   }
 
   @Test
@@ -208,19 +208,19 @@ class FollowerTest {
     follower.step();
     publish(1, 2);
     runTwoMinutes();
-    assertThat(taken).containsExactly(0);
+    assertThat(accepted).containsExactly(0);
     runTwoMinutes();
-    assertThat(taken).containsExactly(0, 1);
+    assertThat(accepted).containsExactly(0, 1);
 
     publish(2, 3);
     var _ = follower.flush("r"::equals, false);
     follower.step();
 
-    assertThat(taken).containsExactly(0, 1, 2);
+    assertThat(accepted).containsExactly(0, 1, 2);
   }
 
   @Test
-  void a_destination_that_asks_for_a_pause_gets_it() throws Exception {
+  void the_retry_waits_for_the_pause_that_the_destination_requests() throws Exception {
     failure = new Sink.TryLater("busy", Duration.ofMinutes(3));
     failsAt = _ -> writes == 1;
     publish(0, 1);
@@ -233,17 +233,17 @@ class FollowerTest {
   }
 
   @Test
-  void a_batch_leaves_when_it_is_full_or_its_time_is_over() throws Exception {
+  void a_batch_is_sent_when_it_is_full_or_its_delay_has_passed() throws Exception {
     publish(0, 1);
     follower.step();
     publish(1, 100);
     follower.step();
-    assertThat(taken).hasSize(1);
+    assertThat(accepted).hasSize(1);
     publish(100, 101);
     follower.step();
     publish(101, 102);
     follower.step();
-    assertThat(taken).hasSize(101);
+    assertThat(accepted).hasSize(101);
     clock.advance(Duration.ofSeconds(1));
     follower.step();
     assertStored(102, 102, 0);
@@ -258,7 +258,7 @@ class FollowerTest {
     assertStored(0, 0, 0);
     refuses = _ -> false;
     runTwoMinutes();
-    assertThat(taken).isEqualTo(numbers(230));
+    assertThat(accepted).isEqualTo(numbers(230));
     assertThat(follower.problem()).isNull();
   }
 
@@ -267,14 +267,14 @@ class FollowerTest {
       throws Exception {
     publish(-210, 0);
     runTwoMinutes();
-    failsAt = _ -> !taken.isEmpty();
+    failsAt = _ -> !accepted.isEmpty();
     publish(0, 5);
     runTwoMinutes();
-    assertThat(taken).isEqualTo(numbers(5));
+    assertThat(accepted).isEqualTo(numbers(5));
     assertStored(0, 0, 0);
     failsAt = _ -> false;
     runTwoMinutes();
-    assertThat(taken).isEqualTo(numbers(5));
+    assertThat(accepted).isEqualTo(numbers(5));
     assertStored(215, 5, 210);
     assertThat(follower.rejection()).isEqualTo("bad");
     clock.advance(Duration.ofMinutes(5));
@@ -285,7 +285,7 @@ class FollowerTest {
   void a_good_message_is_found_behind_more_than_a_batch_of_bad_ones() throws Exception {
     publish(-210, 5);
     runTwoMinutes();
-    assertThat(taken).isEqualTo(numbers(5));
+    assertThat(accepted).isEqualTo(numbers(5));
     assertStored(215, 5, 210);
   }
 
@@ -303,7 +303,7 @@ class FollowerTest {
   }
 
   @Test
-  void a_message_that_makes_a_batch_fail_does_not_hide_the_good_ones_behind_refused_ones()
+  void a_message_that_fails_its_batch_does_not_hide_good_messages_behind_refused_ones()
       throws Exception {
     failsAt = n -> n == 99;
     publish(-1, 0);
@@ -314,7 +314,7 @@ class FollowerTest {
   }
 
   @Test
-  void a_skip_drops_the_message_that_makes_the_batch_fail_and_none_of_a_later_outage()
+  void a_skip_drops_the_message_that_fails_the_batch_but_nothing_in_a_later_outage()
       throws Exception {
     failsAt = n -> n < 0;
     publish(0, 2);
@@ -327,7 +327,7 @@ class FollowerTest {
     assertThat(follower.failures.skip(1)).isFalse();
     publish(-2, -1);
     runTwoMinutes();
-    assertThat(taken).isEqualTo(numbers(3));
+    assertThat(accepted).isEqualTo(numbers(3));
     assertThat(follower.failures.last())
         .map(last -> last.topic() + " " + last.reason())
         .containsExactly("-1 skipped");
@@ -335,14 +335,14 @@ class FollowerTest {
   }
 
   @Test
-  void what_a_sink_has_stored_without_answering_is_not_sent_again() throws Exception {
+  void messages_that_a_sink_stored_without_confirming_are_not_sent_again() throws Exception {
     failsAt = _ -> true;
     publish(0, 5);
     follower.step();
     failsAt = _ -> false;
     offsetOfSink = 3;
     runTwoMinutes();
-    assertThat(taken).containsExactly(3, 4);
+    assertThat(accepted).containsExactly(3, 4);
   }
 
   @Test

@@ -28,7 +28,7 @@ class RuleNoticesTest {
       'ignore': ['q=0']         | {'a': {'v': 0, 'q': 0}}                       | bad-quality | bad quality for "a"
       'ignore': []              | {'n': 1, 'a': [[[[[[[[1]]]]]]]]}              | too-large   | computed field
       """)
-  void what_is_left_out_is_told_with_a_way_out(
+  void skipped_data_causes_a_notice_with_advice(
       String keys, String payload, String reason, String advice) throws Unreadable {
     var reader = new PointReader(SampleRules.air(keys));
     Arrival arrival =
@@ -43,7 +43,7 @@ class RuleNoticesTest {
 
   @ParameterizedTest
   @CsvSource({"1000, 1, false, 10", "99, 1, false, 0", "1000, 1000, false, 0", "1000, 1, true, 0"})
-  void only_one_sender_with_ever_new_series_is_noticed(
+  void a_notice_is_raised_only_for_a_single_sender_that_keeps_creating_new_series(
       int ids, int senders, boolean areStored, int notices) {
     var growth = new SeriesGrowth(_ -> areStored);
 
@@ -53,7 +53,7 @@ class RuleNoticesTest {
                 .flatMap(
                     i ->
                         Stream.ofNullable(
-                            growth.see(
+                            growth.observe(
                                 "t" + i % senders,
                                 "c" + i % senders,
                                 new TreeMap<>(Map.of("a", "1", "id", "" + i % ids))))))

@@ -144,7 +144,7 @@ class ValueAlarmsTest {
   }
 
   @Test
-  void values_that_share_a_sync_keep_their_distance_in_time() {
+  void values_that_share_a_sync_keep_their_intervals() {
     watch(8.0, Duration.ofMinutes(1), null);
     lag = 5 * MINUTE;
     long first = clock.millis() - 3 * MINUTE;
@@ -165,7 +165,7 @@ class ValueAlarmsTest {
   }
 
   @Test
-  void a_peak_between_two_looks_is_told_once() {
+  void a_peak_between_two_checks_is_reported_once() {
     watch(8.0, Duration.ZERO, null);
 
     send("a", 1, now + 600 * MINUTE); // a point from a device whose clock is wrong
@@ -177,7 +177,7 @@ class ValueAlarmsTest {
   }
 
   @Test
-  void silence_counts_for_each_series_and_for_a_rule_without_any() {
+  void silence_is_detected_per_series_and_for_a_rule_without_series() {
     watch(null, Duration.ZERO, Duration.ofHours(1));
     assertThat(after(60)).containsExactly("fridge/check: no value of t for 1h");
 
@@ -200,7 +200,7 @@ class ValueAlarmsTest {
   }
 
   @Test
-  void an_alarm_stays_while_it_holds_although_others_come_before_it() {
+  void an_active_alarm_stays_listed_even_if_new_alarms_sort_before_it() {
     watch(8.0, Duration.ZERO, null);
     send("z", 9, now);
     List<String> first = after(0);
@@ -234,7 +234,7 @@ class ValueAlarmsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, -1})
-  void a_hysteresis_holds_an_alarm_but_raises_none(int side) {
+  void hysteresis_keeps_an_alarm_active_but_never_raises_one(int side) {
     var condition =
         new Rule.Condition(
             "check", "t", Map.of(), 0.3, -0.3, Duration.ofMinutes(2), null, List.of(), 0.1);

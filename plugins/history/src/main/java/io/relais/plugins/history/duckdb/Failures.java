@@ -17,7 +17,7 @@ public final class Failures {
 
   /// Matches errors that are not caused by the files. This includes a "previous fatal" error, which
   /// a query can cause.
-  private static final Pattern OF_SURROUNDINGS =
+  private static final Pattern ENVIRONMENTAL =
       Pattern.compile(
           "(?i)no space|quota|memory|allocate|pin block|permission|read-only|too many open|too large|version|previous fatal");
 
@@ -40,7 +40,7 @@ public final class Failures {
 
   /// Whether the cause lies in the environment and not in the database files, so that new files
   /// would not help.
-  public static boolean isOfSurroundings(String problem, @Nullable Path folder) {
-    return OF_SURROUNDINGS.matcher(problem.replace(String.valueOf(folder), "")).find();
+  public static boolean isEnvironmental(String problem, @Nullable Path folder) {
+    return ENVIRONMENTAL.matcher(problem.replace(String.valueOf(folder), "")).find();
   }
 }

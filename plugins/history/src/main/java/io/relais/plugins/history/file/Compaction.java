@@ -23,16 +23,16 @@ public final class Compaction {
   private static final long SPARE_BYTES_MIN = 16 << 20;
 
   // time of the next check, unless deletions trigger one earlier
-  private long nextLookMillis = Long.MIN_VALUE;
+  private long nextCheckMillis = Long.MIN_VALUE;
 
   /// Must not be called while a deletion is in progress.
   ///
   /// @param spareBytes the disk space that is still available
   public boolean isDue(Database database, long spareBytes, long nowMillis) throws SQLException {
-    if (nowMillis < nextLookMillis && database.deletedRows < DELETED_ROWS_MIN) {
+    if (nowMillis < nextCheckMillis && database.deletedRows < DELETED_ROWS_MIN) {
       return false;
     }
-    nextLookMillis = nowMillis + 7 * TimeRange.DAY;
+    nextCheckMillis = nowMillis + 7 * TimeRange.DAY;
     database.deletedRows = 0;
     try {
       database.run("CHECKPOINT"); // frees the blocks of deleted rows
@@ -49,7 +49,7 @@ public final class Compaction {
   }
 
   public void tryAgainLater(long nowMillis) {
-    nextLookMillis = nowMillis + TimeRange.HOUR;
+    nextCheckMillis = nowMillis + TimeRange.HOUR;
   }
 
   private static boolean isWorthIt(long usedBytes, long freeBytes, long spareBytes) {

@@ -302,7 +302,7 @@ public final class HistoryFile implements AutoCloseable {
       return;
     }
     closeDatabase();
-    if (!Failures.isOfSurroundings(message, folder)
+    if (!Failures.isEnvironmental(message, folder)
         && ++damages >= 2
         && damageRecords.setAside(message, clock.wallMillis())) {
       damages = 0;

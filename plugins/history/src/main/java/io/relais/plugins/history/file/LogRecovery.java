@@ -81,7 +81,7 @@ final class LogRecovery {
 
   private static void requireDamageOfLog(SQLException failure, Path log) throws SQLException {
     String problem = Database.problem(failure);
-    if (!problem.contains("replaying WAL") || Failures.isOfSurroundings(problem, log.getParent())) {
+    if (!problem.contains("replaying WAL") || Failures.isEnvironmental(problem, log.getParent())) {
       throw failure;
     }
   }

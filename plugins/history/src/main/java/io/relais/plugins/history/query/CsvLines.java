@@ -20,7 +20,7 @@ final class CsvLines {
 
   private static final String NEEDS_QUOTES = "[,\"#\\r\\n]";
   private static final String WITH_SPACE = "^$|^[\\s\\pZ\\pC]|[\\s\\pZ\\pC]$";
-  private static final String LIKE_NO_TEXT =
+  private static final String LOOKS_LIKE_NON_STRING =
       WITH_SPACE
           + "|^[-+−.,\\d]|(?i)^(true|false|"
           + Quantities.NO_VALUE.stream().map(Pattern::quote).collect(Collectors.joining("|"))
@@ -86,7 +86,9 @@ final class CsvLines {
                           .formatted(
                               column.place(),
                               Database.text(
-                                  untyped.contains(column.name()) ? WITH_SPACE : LIKE_NO_TEXT)))
+                                  untyped.contains(column.name())
+                                      ? WITH_SPACE
+                                      : LOOKS_LIKE_NON_STRING)))
               .collect(Collectors.joining(", ", "SELECT ", " FROM (" + select + ")")),
           row -> {
             for (int i = 0; i < stringColumns.size(); i++) {

@@ -424,7 +424,7 @@ GROUP BY 1, 2
                 ? "a field next to a selector"
                 : needsPoints(scan, List.of(selector)));
     if (selector.kind().choosesSeveral()) {
-      readPoints(sql, several(sql, bucketStarts, selector, fields), fields, consumer);
+      readPoints(sql, selectSeveral(sql, bucketStarts, selector, fields), fields, consumer);
       return;
     }
     boolean isLast = selector.kind() == Aggregate.Kind.LAST;
@@ -472,7 +472,7 @@ QUALIFY row_number() OVER (PARTITION BY group_key, bucket %s) = 1
 
   /// Returns a table expression with the points chosen by a selector that picks several points per
   /// bucket.
-  private static String several(
+  private static String selectSeveral(
       ScanSql sql, long[] bucketStarts, Aggregate selector, List<Column> fields) {
     String value = Columns.sql(fields.getFirst());
     String window =

@@ -53,13 +53,13 @@ final class SqlTimes {
   /// @param parsed the statement's syntax tree, which this method modifies
   String inUtc(String sql, JsonNode parsed) throws SQLException {
     JsonNode before = parsed.deepCopy();
-    mend(parsed, false);
-    String rewritten = parsed.equals(before) ? sql : written(parsed);
-    return dropZones(parsed) && mixesZones(rewritten) ? written(parsed) : rewritten;
+    convertToUtc(parsed, false);
+    String rewritten = parsed.equals(before) ? sql : toSql(parsed);
+    return dropZones(parsed) && mixesZones(rewritten) ? toSql(parsed) : rewritten;
   }
 
   /// @param isTime whether a string literal at this position is read as a time
-  private void mend(JsonNode node, boolean isTime) throws SQLException {
+  private void convertToUtc(JsonNode node, boolean isTime) throws SQLException {
     if (isTime
         && node.path("literal") instanceof ObjectNode literal
         && WITH_OFFSET.matcher(word(literal, "text")).matches()) {
@@ -75,7 +75,7 @@ final class SqlTimes {
     }
     boolean takesTimes = node.has("class") ? takesTimes(node) : isTime;
     for (JsonNode child : node) {
-      mend(child, takesTimes);
+      convertToUtc(child, takesTimes);
     }
   }
 
@@ -134,7 +134,7 @@ final class SqlTimes {
     inner.removeAll().setAll(outer);
   }
 
-  private String written(JsonNode parsed) throws SQLException {
+  private String toSql(JsonNode parsed) throws SQLException {
     return database.read(
         "SELECT json_deserialize_sql(?::JSON)",
         row -> row.next() ? row.getString(1) : "",

@@ -52,7 +52,7 @@ public final class Expiry {
   }
 
   /// Everything that a [PendingDeletion] depends on.
-  private record Delay(Cutoff current, Cutoff wanted, @Nullable Long dueMillis) {}
+  private record Delay(Cutoff current, Cutoff desired, @Nullable Long dueMillis) {}
 
   private final Database database;
   private final StoredMeasurement measurement;
@@ -192,7 +192,7 @@ public final class Expiry {
           new Delay(
               Cutoff.of(retention.current(), clock.millis()),
               Cutoff.of(
-                  retention.wanted(), isClockUnconfirmed ? clock.wallMillis() : clock.millis()),
+                  retention.configured(), isClockUnconfirmed ? clock.wallMillis() : clock.millis()),
               due);
       if (!delay.equals(counted)) {
         counted = delay;
@@ -203,12 +203,12 @@ public final class Expiry {
       counted = null;
       pending = null;
     }
-    countedRetention = retention.wanted();
+    countedRetention = retention.configured();
   }
 
   private @Nullable PendingDeletion count(Delay delay, @Nullable Long dueMillis)
       throws SQLException {
-    Cutoff wantedCutoff = delay.wanted;
+    Cutoff wantedCutoff = delay.desired;
     record Found(long points, long summaries, long fromMillis) {}
     Found found =
         database.read(

@@ -17,7 +17,7 @@ public final class Retention {
 
   private final Database database;
   private final int measurement;
-  private RetentionPolicy wanted;
+  private RetentionPolicy configured;
   private @Nullable Hold hold;
 
   /// @param row a row of `relais.measurements`, joined with its summary retention and its hold
@@ -25,7 +25,7 @@ public final class Retention {
     this.database = database;
     measurement = row.getInt("id");
     long points = row.getLong("retention_millis");
-    wanted = new RetentionPolicy(points, Math.max(points, row.getLong("millis")), false, false);
+    configured = new RetentionPolicy(points, Math.max(points, row.getLong("millis")), false, false);
     if (row.getObject("until_millis") != null) {
       hold =
           new Hold(
@@ -36,19 +36,19 @@ public final class Retention {
   }
 
   /// Returns the retention that the rule specifies.
-  public RetentionPolicy wanted() {
-    return wanted;
+  public RetentionPolicy configured() {
+    return configured;
   }
 
   /// Returns the retention that is in effect now, which is longer than the rule's during a hold.
   public RetentionPolicy current() {
     return hold == null
-        ? wanted
+        ? configured
         : new RetentionPolicy(
-            Math.max(wanted.pointMillis(), hold.pointMillis),
-            Math.max(wanted.summaryMillis(), hold.summaryMillis),
-            wanted.repeatsValues(),
-            wanted.isDatabase());
+            Math.max(configured.pointMillis(), hold.pointMillis),
+            Math.max(configured.summaryMillis(), hold.summaryMillis),
+            configured.repeatsValues(),
+            configured.isDatabase());
   }
 
   /// Returns when the rule's retention takes effect, or null if it is already in effect.
@@ -57,9 +57,9 @@ public final class Retention {
   }
 
   public void change(RetentionPolicy next, long nowMillis, boolean hasData) throws SQLException {
-    RetentionPolicy before = wanted;
+    RetentionPolicy before = configured;
     RetentionPolicy current = current();
-    wanted = next;
+    configured = next;
     if (next.pointMillis() == before.pointMillis()
         && next.summaryMillis() == before.summaryMillis()) {
       return;
@@ -95,14 +95,14 @@ public final class Retention {
         () -> {
           database.run(
               "UPDATE relais.measurements SET retention_millis = ? WHERE id = ?",
-              wanted.pointMillis(),
+              configured.pointMillis(),
               measurement);
           database.run("DELETE FROM relais.summary_retentions WHERE measurement = ?", measurement);
-          if (wanted.summaryMillis() > wanted.pointMillis()) {
+          if (configured.summaryMillis() > configured.pointMillis()) {
             database.run(
                 "INSERT INTO relais.summary_retentions VALUES (?, ?)",
                 measurement,
-                wanted.summaryMillis());
+                configured.summaryMillis());
           }
           database.run("DELETE FROM relais.retention_holds WHERE measurement = ?", measurement);
           if (hold != null) {

@@ -35,7 +35,7 @@ public final class SummaryCache {
   private static final int POINTS_MIN = 5_000;
 
   /// A late point that invalidates a bucket counts as this many new points.
-  private static final int POINTS_PER_SPOILED_BUCKET = 500;
+  private static final int POINTS_PER_INVALIDATED_BUCKET = 500;
 
   /// Below this rate, queries with short steps are fast enough without one-minute buckets.
   private static final int BUSY_POINTS_PER_MINUTE = 700;
@@ -68,7 +68,7 @@ public final class SummaryCache {
       invalidated += millis != previousMillis && spans.removeBucketAt(millis) ? 1 : 0;
       previousMillis = millis;
     }
-    newPoints += rows.size() + (long) invalidated * POINTS_PER_SPOILED_BUCKET;
+    newPoints += rows.size() + (long) invalidated * POINTS_PER_INVALIDATED_BUCKET;
     if (invalidated > 0) {
       spans.write(database, measurement.id);
     }
@@ -81,7 +81,7 @@ public final class SummaryCache {
     measurement.delete(database, measurement.tables.cache(), condition + " AND " + range.sql());
     boolean cutsAtStart = spans.removeBucketAcross(range.from());
     if (spans.removeBucketAcross(range.below()) || cutsAtStart) {
-      newPoints += POINTS_PER_SPOILED_BUCKET;
+      newPoints += POINTS_PER_INVALIDATED_BUCKET;
       spans.write(database, measurement.id);
     }
   }

@@ -49,7 +49,7 @@ public final class Columns {
   private final StoredMeasurement measurement;
   private final Map<String, Column> tags = new HashMap<>();
   private final Map<String, Column> numbers = new HashMap<>();
-  private final Map<String, Column> texts = new HashMap<>();
+  private final Map<String, Column> strings = new HashMap<>();
   private final List<Column> all = new ArrayList<>();
   private final BitSet yielding = new BitSet(); // indexed by slot
   private final BitSet integers = new BitSet(); // indexed by slot
@@ -70,7 +70,7 @@ public final class Columns {
   }
 
   public @Nullable Column of(Point.Field field) {
-    return (field.text() == null ? numbers : texts).get(field.name());
+    return (field.text() == null ? numbers : strings).get(field.name());
   }
 
   public boolean isInteger(Column column) {
@@ -262,7 +262,7 @@ public final class Columns {
     return switch (kind) {
       case TAG -> tags;
       case NUMBER -> numbers;
-      case TEXT -> texts;
+      case TEXT -> strings;
     };
   }
 

@@ -33,13 +33,13 @@ public final class FieldMaps {
 
   private final Map<Short, Double> numbers = new LinkedHashMap<>();
   private final Map<Short, Long> integers = new LinkedHashMap<>();
-  private final Map<Short, String> texts = new LinkedHashMap<>();
+  private final Map<Short, String> strings = new LinkedHashMap<>();
 
   /// Adds a value to the current row.
   public void put(Column column, Point.Field field, boolean isInteger) {
     short slot = (short) column.slot();
     if (field.text() != null) {
-      texts.put(slot, field.text());
+      strings.put(slot, field.text());
       return;
     }
     numbers.put(slot, field.number());
@@ -52,7 +52,7 @@ public final class FieldMaps {
   public void appendTo(DuckDBAppender to) throws SQLException {
     append(to, numbers);
     append(to, integers);
-    append(to, texts);
+    append(to, strings);
   }
 
   private static void append(DuckDBAppender to, Map<Short, ?> values) throws SQLException {

@@ -50,7 +50,7 @@ public final class StoredMeasurement implements Measurement {
   private volatile Set<Column> integers = Set.of();
   private volatile Set<Column> booleans = Set.of();
   private volatile Map<String, Column> numbers = Map.of();
-  private volatile Map<String, Column> texts = Map.of();
+  private volatile Map<String, Column> strings = Map.of();
   private final AtomicReference<@Nullable Boolean> hasQuarters =
       new AtomicReference<>(); // null until it has been checked
 
@@ -100,7 +100,7 @@ public final class StoredMeasurement implements Measurement {
 
   /// @param kind the kind of the field, either `NUMBER` or `TEXT`
   public @Nullable Column column(Column.Kind kind, String field) {
-    return (kind == Column.Kind.NUMBER ? numbers : texts).get(field);
+    return (kind == Column.Kind.NUMBER ? numbers : strings).get(field);
   }
 
   private static Map<String, Column> byName(List<Column> all, Column.Kind kind) {
@@ -120,7 +120,7 @@ public final class StoredMeasurement implements Measurement {
   void setColumns(List<Column> all, Predicate<Column> isInteger, Predicate<Column> isBoolean) {
     booleans = all.stream().filter(isBoolean).collect(Collectors.toUnmodifiableSet());
     numbers = byName(all, Column.Kind.NUMBER);
-    texts = byName(all, Column.Kind.TEXT);
+    strings = byName(all, Column.Kind.TEXT);
     integers = all.stream().filter(isInteger).collect(Collectors.toUnmodifiableSet());
     columns = List.copyOf(all);
   }

@@ -72,7 +72,7 @@ public final class StoredSeries implements Series {
   /// @param futureNanos a known value later than this time is assumed to come from a wrong clock,
   ///   and is replaced
   /// @return the estimated additional heap usage of the series, in bytes
-  public int see(
+  public int updateLatest(
       Column column, long timeNanos, double number, @Nullable String text, long futureNanos) {
     newestNanos = Math.max(newestNanos, timeNanos);
     int slot = column.slot();

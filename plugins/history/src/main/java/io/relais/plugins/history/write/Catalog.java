@@ -138,7 +138,8 @@ public final class Catalog implements AutoCloseable {
           Column field = fields.get(List.of(row.getInt(1), row.getInt(3)));
           if (field != null) {
             requireNonNull(series.get(List.of(row.getInt(1), row.getInt(2))))
-                .see(field, row.getLong(4), row.getDouble(5), row.getString(6), Long.MAX_VALUE);
+                .updateLatest(
+                    field, row.getLong(4), row.getDouble(5), row.getString(6), Long.MAX_VALUE);
           }
         };
     database.each("FROM relais.latest", latest);

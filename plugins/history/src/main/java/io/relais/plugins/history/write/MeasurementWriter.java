@@ -132,7 +132,7 @@ public final class MeasurementWriter {
       rejections.add(
           batch.points().size() - points.size(), "A point is older than the retention period");
     }
-    boolean isDatabase = retention.wanted().isDatabase();
+    boolean isDatabase = retention.configured().isDatabase();
     columns.widen(points, room, isDatabase);
     // In a database, the latest value must be the one with the newest timestamp, even if it is a
     // forecast. Otherwise, a repeated point would not be recognized as late after a restart.
@@ -153,11 +153,11 @@ public final class MeasurementWriter {
   /// Removes the values that the history already has, either as points or in summaries. For a
   /// database, repeated points are merged instead.
   public Admitted withoutRepeats(Admitted all, Sink.Rejections rejections) throws SQLException {
-    if (retention.wanted().isDatabase()) {
+    if (retention.configured().isDatabase()) {
       return merged(all, rejections);
     }
     List<Row> rows =
-        new DuplicatePointFilter(columns, retention.wanted().repeatsValues())
+        new DuplicatePointFilter(columns, retention.configured().repeatsValues())
             .without(all.rows, database, measurement);
     rows = Quarters.uncovered(database, measurement, columns, rows, () -> {});
     return new Admitted(this, all.batch, all.added, rows, null);
@@ -254,7 +254,9 @@ public final class MeasurementWriter {
       } else if (room.heapBytes <= 0 && !series.has(column)) {
         problem = "The heap is too small for more series (-Xmx in RELAIS_JVM_OPTIONS)";
       } else {
-        grown += series.see(column, point.timeNanos(), field.number(), field.text(), futureNanos);
+        grown +=
+            series.updateLatest(
+                column, point.timeNanos(), field.number(), field.text(), futureNanos);
         hasValue = true;
       }
     }

@@ -41,7 +41,7 @@ class StateChangesTest {
   }
 
   @Test
-  void ten_seconds_keep_their_exact_times_in_a_month_and_repeated_values_are_left_out()
+  void a_ten_second_change_keeps_its_exact_times_in_a_month_and_repeats_are_omitted()
       throws IOException {
     meter.write(FROM - DAY, 1, 0);
     meter.write(FROM + DAY, 10_000, 0, 0, 1, 0, 0);

@@ -30,7 +30,7 @@ class SpansTest {
   }
 
   @Test
-  void a_late_point_spoils_only_its_bucket() {
+  void a_late_point_invalidates_only_its_bucket() {
     assertThat(spans.removeBucketAt(20 * MINUTE)).isTrue();
     assertThat(spans.removeBucketAt(21 * MINUTE)).isFalse();
 
@@ -39,7 +39,7 @@ class SpansTest {
   }
 
   @Test
-  void a_deletion_that_ends_between_two_buckets_spoils_neither() {
+  void a_deletion_that_ends_between_two_buckets_invalidates_neither() {
     assertThat(spans.removeBucketAcross(QUARTER)).isFalse();
     assertThat(spans.removeBucketAcross(2 * HOUR + QUARTER)).isTrue();
 

@@ -20,7 +20,8 @@ class SummaryBuilderTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, -1})
-  void it_computes_the_same_summaries_as_the_statement(int measurementId) throws SQLException {
+  void the_builder_computes_the_same_summaries_as_the_sql_statement(int measurementId)
+      throws SQLException {
     try (Database database = Database.open(null, List.of(), 256 << 20)) {
       database.run("CREATE SCHEMA relais");
       var tables = new Tables(measurementId, false);

@@ -70,7 +70,7 @@ final class Arrivals {
       problem = "which must never come";
     } else if (now < message.earliestNanos - Message.CLOCK_NANOS) {
       problem = "which is not due yet";
-    } else if (!packet.dup() && message.isOver(to.connectedNanos())) {
+    } else if (!packet.dup() && message.isExpired(to.connectedNanos())) {
       problem = "which had expired before it connected";
     } else if (again && message.qos == 2) {
       problem = "a second time";
@@ -103,7 +103,7 @@ final class Arrivals {
           && message.sentNanos > sinceNanos
           && !has(message)
           && !excused.contains(message.name())) {
-        if (message.mayBeOver(now) || mayBeDropped(message, now)) {
+        if (message.mayBeExpired(now) || mayBeDropped(message, now)) {
           excused.add(message.name());
         } else {
           missing.add(message);
@@ -122,7 +122,7 @@ final class Arrivals {
       if (other != message
           && other.topic.startsWith(prefix)
           && other.queuedNanos >= message.earliestNanos
-          && (has(other) || other.mayBeOver(now))) {
+          && (has(other) || other.mayBeExpired(now))) {
         behind += other.qos == 1 ? other.copies : 1;
       }
     }

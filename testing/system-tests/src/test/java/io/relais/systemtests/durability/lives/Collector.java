@@ -47,7 +47,7 @@ final class Collector {
     } else if (random.nextInt(4) == 0) {
       line.leave(Leaving.values()[random.nextInt(3)]);
     } else {
-      hear();
+      receive();
     }
   }
 
@@ -56,7 +56,7 @@ final class Collector {
     if (!line.isOpen() || !isSubscribed) {
       connect();
     }
-    return hear();
+    return receive();
   }
 
   /// Returns the topics on which a message must still arrive. A topic is excluded if its retained
@@ -86,7 +86,7 @@ final class Collector {
     if (!isSubscribed) {
       Set<String> retainedTopics = shelf.topics();
       Packet response =
-          line.ask(
+          line.request(
               new Packet.Subscribe(
                   1, Properties.NONE, List.of(MqttSocket.subscription(Shelf.PREFIX + "#", 1))));
       isSubscribed = response instanceof Packet.Suback;
@@ -96,7 +96,7 @@ final class Collector {
     }
   }
 
-  private boolean hear() {
+  private boolean receive() {
     boolean received = false;
     for (Packet packet; (packet = line.poll()) != null; received = true) {
       if (packet instanceof Packet.Publish message && message.qos() == 1) {

@@ -115,7 +115,7 @@ final class Contenders {
 
   private void subscribe(Contender contender) {
     Packet response =
-        contender.line.ask(
+        contender.line.request(
             new Packet.Subscribe(1, Properties.NONE, List.of(MqttSocket.subscription(FILTER, 1))));
     boolean mayHave = mayBeFree || holders.contains(contender);
     if (!(response instanceof Packet.Suback suback)) {
@@ -145,7 +145,7 @@ final class Contenders {
 
   private void unsubscribe(Contender contender) {
     Packet response =
-        contender.line.ask(new Packet.Unsubscribe(2, Properties.NONE, List.of(FILTER)));
+        contender.line.request(new Packet.Unsubscribe(2, Properties.NONE, List.of(FILTER)));
     if (response instanceof Packet.Unsuback) {
       lost(contender);
     } else {

@@ -90,9 +90,9 @@ final class Line {
   }
 
   /// @return the response, or null if the connection ended first
-  @Nullable Packet ask(Packet packet) {
+  @Nullable Packet request(Packet packet) {
     Endpoint now = endpoint;
-    return now == null ? null : now.ask(packet);
+    return now == null ? null : now.request(packet);
   }
 
   /// @return whether the server closed the connection after a DISCONNECT

@@ -26,37 +26,37 @@ class LivesTest {
   /// seeds.
   private static final int LIVES_MAX = 40;
 
-  private static final int LINES_TOLD = 60;
+  private static final int LINES_REPORTED = 60;
 
   @TempDir private Path home;
 
   @Test
-  void clients_are_never_deceived_however_often_the_broker_dies() throws Exception {
+  void guarantees_to_clients_are_kept_however_often_the_broker_dies() throws Exception {
     long begin = System.nanoTime();
     int left = ROUNDS;
-    for (long seed = SEED; left > 0 && isTime(begin); seed++) {
+    for (long seed = SEED; left > 0 && hasTimeLeft(begin); seed++) {
       Path directory = Files.createDirectory(home.resolve("seed" + seed));
       try (var lives = new Lives(directory, seed)) {
         System.out.println("short lives, seed " + seed);
-        for (int i = 0; i < LIVES_MAX && left > 0 && isTime(begin); i++, left--) {
+        for (int i = 0; i < LIVES_MAX && left > 0 && hasTimeLeft(begin); i++, left--) {
           lives.live();
-          held(lives, seed);
+          assertNoViolations(lives, seed);
           if (i % 10 == 9) {
             System.out.println(lives);
           }
         }
         lives.end();
-        held(lives, seed);
+        assertNoViolations(lives, seed);
         System.out.println(lives);
       }
     }
   }
 
-  private static boolean isTime(long begin) {
+  private static boolean hasTimeLeft(long begin) {
     return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begin) < SECONDS;
   }
 
-  private static void held(Lives lives, long seed) {
+  private static void assertNoViolations(Lives lives, long seed) {
     List<String> violations = lives.history().violations();
     if (!violations.isEmpty()) {
       Path file = lives.history().write(Path.of("target", "lives-" + seed + ".txt"));
@@ -66,7 +66,7 @@ class LivesTest {
               lives,
               seed,
               file.toAbsolutePath(),
-              String.join("\n", lives.history().last(LINES_TOLD)),
+              String.join("\n", lives.history().last(LINES_REPORTED)),
               lives.node().output())
           .isEmpty();
     }

@@ -107,14 +107,14 @@ final class Message {
   }
 
   /// Whether the message may have expired by the given time.
-  boolean mayBeOver(long nanos) {
+  boolean mayBeExpired(long nanos) {
     return expirySeconds > 0
         && nanos - earliestNanos >= TimeUnit.SECONDS.toNanos(expirySeconds) - CLOCK_NANOS;
   }
 
   /// Whether the message has certainly expired by the given time, however late the broker accepted
   /// it.
-  boolean isOver(long nanos) {
+  boolean isExpired(long nanos) {
     return expirySeconds > 0
         && dueNanos != NOT_YET
         && nanos - dueNanos > TimeUnit.SECONDS.toNanos(expirySeconds) + CLOCK_NANOS;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Messages {
   private final Map<String, Message> known = new HashMap<>();
   private final List<Message> open = new ArrayList<>();
-  private long keptNanos;
+  private long persistedNanos;
 
   void add(Message message) {
     known.put(message.name(), message);
@@ -51,12 +51,12 @@ final class Messages {
 
   /// Records that the broker acknowledged a message that it stores. Everything that completed
   /// before this message was sent is then on disk too.
-  void kept(Message message) {
-    keptNanos = Math.max(keptNanos, message.sentNanos);
+  void markPersisted(Message message) {
+    persistedNanos = Math.max(persistedNanos, message.sentNanos);
   }
 
   /// Whether an action that completed at the given time is known to be on disk.
-  boolean isKept(long nanos) {
-    return keptNanos > nanos;
+  boolean isPersisted(long nanos) {
+    return persistedNanos > nanos;
   }
 }

@@ -42,7 +42,7 @@ final class Publisher {
       line.leave(Leaving.values()[random.nextInt(3)]);
     } else {
       if (choice > 5) {
-        hear();
+        readAcks();
       }
       while (inFlight.size() < Node.RECEIVE_MAXIMUM && random.nextInt(3) > 0) {
         publish(random);
@@ -57,7 +57,7 @@ final class Publisher {
     if (!line.isOpen()) {
       connect();
     }
-    hear();
+    readAcks();
     return inFlight.size() == 0;
   }
 
@@ -131,7 +131,7 @@ final class Publisher {
   }
 
   /// Processes the acks that have arrived.
-  private void hear() {
+  private void readAcks() {
     for (Packet packet; (packet = line.poll()) != null; ) {
       if (!inFlight.acknowledge(packet, this::onResult, line::send)) {
         line.violation("an unexpected " + packet);
@@ -140,7 +140,7 @@ final class Publisher {
   }
 
   private void onResult(Message message, ReasonCode reason) {
-    if (!answered(message, reason)) {
+    if (!applyAck(message, reason)) {
       line.violation("an unexpected " + reason + " for " + message);
     }
   }
@@ -148,7 +148,7 @@ final class Publisher {
   /// Updates the message's expected outcome from its ack.
   ///
   /// @return whether the reason code is allowed for this message
-  private boolean answered(Message message, ReasonCode reason) {
+  private boolean applyAck(Message message, ReasonCode reason) {
     Rules.State allowed =
         message.topic.startsWith(Rules.PREFIX) ? rules.since(message.rules) : Rules.State.OPEN;
     if (reason.isError()) {
@@ -161,7 +161,7 @@ final class Publisher {
     switch (allowed) {
       case OPEN -> {
         message.acknowledged();
-        messages.kept(message);
+        messages.markPersisted(message);
       }
       case UNSURE -> {}
       case CLOSED -> {

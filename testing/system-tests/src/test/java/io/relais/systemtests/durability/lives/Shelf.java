@@ -61,8 +61,8 @@ final class Shelf {
     long began = System.nanoTime();
     Map<String, byte[]> found = new HashMap<>();
     if (line.connect(new Connecting(line.version, line.id)) == null
-        || line.ask(subscribe(1, PREFIX + "#")) == null
-        || line.ask(subscribe(2, FENCE)) == null) {
+        || line.request(subscribe(1, PREFIX + "#")) == null
+        || line.request(subscribe(2, FENCE)) == null) {
       return;
     }
     while (!found.containsKey(FENCE)) {
@@ -146,9 +146,9 @@ final class Shelf {
       return payloads.entrySet().stream()
           .anyMatch(
               candidate ->
-                  actual.length == 0 && candidate.getKey().mayBeOver(System.nanoTime())
+                  actual.length == 0 && candidate.getKey().mayBeExpired(System.nanoTime())
                       || Arrays.equals(actual, candidate.getValue())
-                          && !candidate.getKey().isOver(nanos));
+                          && !candidate.getKey().isExpired(nanos));
     }
 
     @Override

@@ -28,7 +28,7 @@ final class Subscriber {
   private final Line line;
   private final String filter;
   private final Arrivals arrivals;
-  private final boolean isFaithful;
+  private final boolean keepsSession;
 
   /// The QoS 2 messages that have arrived but have not been released, by packet id.
   private final Map<Integer, Received> unreleased = new HashMap<>();
@@ -47,7 +47,7 @@ final class Subscriber {
     this.line = line;
     this.filter = filter;
     this.arrivals = arrivals;
-    this.isFaithful = keepsSession;
+    this.keepsSession = keepsSession;
   }
 
   /// Performs one random action.
@@ -55,7 +55,7 @@ final class Subscriber {
     int choice = random.nextInt(30);
     if (!line.isOpen()) {
       if (choice < 10) { // otherwise stay offline for a while
-        wantsNewSession |= !isFaithful && line.version.isV5() && random.nextInt(10) == 0;
+        wantsNewSession |= !keepsSession && line.version.isV5() && random.nextInt(10) == 0;
         connect(1 + random.nextInt(Node.WINDOW_MAX));
       }
     } else if (choice == 0) {
@@ -63,7 +63,7 @@ final class Subscriber {
     } else if (choice == 1) {
       line.leave(Leaving.values()[random.nextInt(3)]);
     } else {
-      hear(random.nextInt(6));
+      receive(random.nextInt(6));
       acknowledge(random.nextInt(4));
     }
   }
@@ -75,7 +75,7 @@ final class Subscriber {
     if (!line.isOpen() || !isSubscribed) {
       connect(Node.WINDOW_MAX);
     }
-    boolean received = hear(Integer.MAX_VALUE);
+    boolean received = receive(Integer.MAX_VALUE);
     acknowledge(Integer.MAX_VALUE);
     return received;
   }
@@ -114,7 +114,7 @@ final class Subscriber {
 
   private void subscribe() {
     Packet response =
-        line.ask(
+        line.request(
             new Packet.Subscribe(1, Properties.NONE, List.of(MqttSocket.subscription(filter, 2))));
     if (response instanceof Packet.Suback suback) {
       if (!suback.reasons().equals(List.of(ReasonCode.granted(2)))) {
@@ -126,7 +126,7 @@ final class Subscriber {
   }
 
   /// @return whether any packet arrived
-  private boolean hear(int maxPackets) {
+  private boolean receive(int maxPackets) {
     for (int i = 0; i < maxPackets; i++) {
       switch (line.poll()) {
         case null -> {

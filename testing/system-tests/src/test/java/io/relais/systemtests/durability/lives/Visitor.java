@@ -139,7 +139,7 @@ final class Visitor {
         line = clients.apply(++identities);
         last = null;
       }
-      come(last, random);
+      connectAgain(last, random);
     }
     confirm();
   }
@@ -157,7 +157,7 @@ final class Visitor {
   /// message is. From then on, the will must never arrive.
   void confirm() {
     Visit last = visit;
-    if (last != null && last.goodbyeNanos > 0 && messages.isKept(last.goodbyeNanos)) {
+    if (last != null && last.goodbyeNanos > 0 && messages.isPersisted(last.goodbyeNanos)) {
       last.goodbyeNanos = 0;
       last.will.fate = Fate.NEVER;
       if (last.will.hasArrived()) {
@@ -166,7 +166,7 @@ final class Visitor {
     }
   }
 
-  private void come(@Nullable Visit last, Random random) {
+  private void connectAgain(@Nullable Visit last, Random random) {
     var will = new Message(line.id, ++lastNumber, "w/" + line.id, 2);
     will.isOrdered = false;
     var next =

@@ -19,17 +19,18 @@ import org.jspecify.annotations.Nullable;
 /// not change for every message.
 ///
 /// Owner: any loop. Each loop has its own slot in `prefetched`.
-final class Rate {
-  private static final VarHandle PAID;
+final class AtomicTokenBucket {
+  private static final VarHandle ZERO_BALANCE_TIME;
   private static final long SECOND_NANOS = 1_000_000_000;
   private static final long MILLI_NANOS = 1_000_000;
-  private static final long REPORTED_NANOS = 50 * MILLI_NANOS;
-  private static final int APART = 8; // keeps the loops' slots on separate cache lines
-  private static final long[] NONE = {};
+  private static final long REPORT_THRESHOLD_NANOS = 50 * MILLI_NANOS;
+  private static final int PREFETCH_STRIDE = 8; // keeps the loops' slots on separate cache lines
+  private static final long[] NO_PREFETCH = {};
 
   static {
     try {
-      PAID = MethodHandles.lookup().findVarHandle(Rate.class, "paidNanos", long.class);
+      ZERO_BALANCE_TIME =
+          MethodHandles.lookup().findVarHandle(AtomicTokenBucket.class, "paidNanos", long.class);
     } catch (ReflectiveOperationException e) {
       throw new ExceptionInInitializerError(e);
     }
@@ -38,20 +39,20 @@ final class Rate {
   private final @Nullable LongConsumer report;
   private final AtomicLong unreportedNanos = new AtomicLong();
   private final long perSecond;
-  private final long aheadMax;
-  private final long[] ahead;
+  private final long prefetchTokens;
+  private final long[] prefetched;
   // far in the past, so the bucket starts full
   private volatile long paidNanos = Long.MIN_VALUE / 2;
 
   /// @param perSecond the refill rate in tokens per second, at least 1
   /// @param loops the number of loops that prefetch tokens, or 0 to disable prefetching
-  /// @param report periodically receives the cost of the consumed tokens (see [#pay]), or null if
+  /// @param report periodically receives the cost of the consumed tokens (see [#debit]), or null if
   ///   usage is not reported
-  Rate(long perSecond, int loops, @Nullable LongConsumer report) {
+  AtomicTokenBucket(long perSecond, int loops, @Nullable LongConsumer report) {
     this.report = report;
     this.perSecond = perSecond;
-    this.aheadMax = loops == 0 ? 0 : perSecond / 1_000;
-    this.ahead = aheadMax == 0 ? NONE : new long[(loops + 1) * APART];
+    this.prefetchTokens = loops == 0 ? 0 : perSecond / 1_000;
+    this.prefetched = prefetchTokens == 0 ? NO_PREFETCH : new long[(loops + 1) * PREFETCH_STRIDE];
   }
 
   /// Consumes `n` tokens for work that has already happened, even if the bucket goes into debt.
@@ -59,23 +60,23 @@ final class Rate {
   /// @return how long the caller must wait, in nanoseconds, or 0 if it need not wait
   long charge(long n, int loop, long nowMillis) {
     long taken = n;
-    if (aheadMax > 0) {
-      int slot = (loop + 1) * APART - 1;
-      long tokensLeft = ahead[slot] - n;
+    if (prefetchTokens > 0) {
+      int slot = (loop + 1) * PREFETCH_STRIDE - 1;
+      long tokensLeft = prefetched[slot] - n;
       if (tokensLeft >= 0) {
-        ahead[slot] = tokensLeft;
+        prefetched[slot] = tokensLeft;
         return 0;
       }
-      ahead[slot] = aheadMax;
-      taken = aheadMax - tokensLeft;
+      prefetched[slot] = prefetchTokens;
+      taken = prefetchTokens - tokensLeft;
     }
-    long cost = cost(taken);
+    long cost = refillNanos(taken);
     onUsed(cost);
-    return pay(cost, nowMillis);
+    return debit(cost, nowMillis);
   }
 
   private void onUsed(long nanos) {
-    if (report != null && unreportedNanos.addAndGet(nanos) >= REPORTED_NANOS) {
+    if (report != null && unreportedNanos.addAndGet(nanos) >= REPORT_THRESHOLD_NANOS) {
       report.accept(unreportedNanos.getAndSet(0));
     }
   }
@@ -85,44 +86,44 @@ final class Rate {
   ///
   /// @param cost the time needed to refill these tokens, in nanoseconds
   /// @return how long until the bucket is out of debt, in nanoseconds
-  long pay(long cost, long nowMillis) {
+  long debit(long cost, long nowMillis) {
     long nowNanos = nowMillis * MILLI_NANOS;
     while (true) {
       long before = paidNanos;
       long after = Math.max(before, nowNanos - SECOND_NANOS) + cost;
-      if (PAID.compareAndSet(this, before, after)) {
+      if (ZERO_BALANCE_TIME.compareAndSet(this, before, after)) {
         return Math.max(0, after - nowNanos);
       }
     }
   }
 
   /// Consumes one token if one is available, and returns whether it did.
-  boolean take(long nowMillis) {
+  boolean tryConsume(long nowMillis) {
     long nowNanos = nowMillis * MILLI_NANOS;
     while (true) {
       long before = paidNanos;
-      long after = Math.max(before, nowNanos - SECOND_NANOS) + cost(1);
+      long after = Math.max(before, nowNanos - SECOND_NANOS) + refillNanos(1);
       if (after > nowNanos) {
         return false;
       }
-      if (PAID.compareAndSet(this, before, after)) {
-        onUsed(cost(1));
+      if (ZERO_BALANCE_TIME.compareAndSet(this, before, after)) {
+        onUsed(refillNanos(1));
         return true;
       }
     }
   }
 
-  private long cost(long n) {
+  private long refillNanos(long n) {
     return n * SECOND_NANOS / perSecond;
   }
 
   /// Returns how long until the bucket is out of debt, in nanoseconds.
-  long owedNanos(long nowMillis) {
+  long debtNanos(long nowMillis) {
     return Math.max(0, paidNanos - nowMillis * MILLI_NANOS);
   }
 
   /// Whether the bucket is full, so that it can be replaced by a new bucket without any effect.
-  boolean isQuiet(long nowMillis) {
+  boolean isFull(long nowMillis) {
     return paidNanos <= nowMillis * MILLI_NANOS - SECOND_NANOS;
   }
 }

@@ -1,10 +1,10 @@
 package io.relais.lab;
 
 /// Thrown when the cluster does not complete an operation in time.
-final class Stuck extends Exception {
+final class StuckException extends Exception {
   private static final long serialVersionUID = 1;
 
-  Stuck(String message) {
+  StuckException(String message) {
     super(message);
   }
 }

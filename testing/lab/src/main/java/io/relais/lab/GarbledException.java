@@ -3,10 +3,10 @@ package io.relais.lab;
 import java.io.IOException;
 
 /// A node has sent something that MQTT does not allow, or that nobody published.
-final class Garbled extends IOException {
+final class GarbledException extends IOException {
   private static final long serialVersionUID = 1;
 
-  Garbled(String message) {
+  GarbledException(String message) {
     super(message);
   }
 }

@@ -1,8 +1,8 @@
 package io.relais.benchmarks;
 
 /// Thrown when the command line is invalid. The message says what would be valid.
-final class UsageError extends RuntimeException {
-  UsageError(String message) {
+final class UsageException extends RuntimeException {
+  UsageException(String message) {
     super(message);
   }
 }
