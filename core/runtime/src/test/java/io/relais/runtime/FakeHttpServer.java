@@ -11,6 +11,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
@@ -84,7 +85,7 @@ public final class FakeHttpServer implements AutoCloseable {
 
   /// @param tls the context for HTTPS, or null for plain HTTP
   public FakeHttpServer(@Nullable SSLContext tls) {
-    var address = new InetSocketAddress("127.0.0.1", 0);
+    var address = new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0);
     try {
       server =
           tls == null ? HttpServer.create(address, BACKLOG) : HttpsServer.create(address, BACKLOG);
