@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /// Writes a batch in parts, and isolates the invalid items if the destination refuses a part as a
@@ -210,9 +211,17 @@ public final class Bisector<T> {
 
   /// Continues the search of a failed attempt. The retried batch may contain different items.
   private void resume(List<T> items, Attempt<T> attempt) throws IOException, InterruptedException {
-    Set<T> pendingItems = new HashSet<>(items);
-    search.refused.removeIf(refusal -> !pendingItems.contains(refusal.item));
-    search.unsent.forEach(half -> half.retainAll(pendingItems));
+    // A retried batch consists of equal but new objects, and the caller must get those back.
+    Map<T, T> retried = new HashMap<>();
+    items.forEach(item -> retried.putIfAbsent(item, item));
+    UnaryOperator<T> current = item -> retried.getOrDefault(item, item);
+    search.refused.removeIf(refusal -> !retried.containsKey(refusal.item));
+    search.refused.replaceAll(
+        refusal -> new Refusal<>(current.apply(refusal.item), refusal.reason, refusal.isEarly));
+    for (List<T> half : search.unsent) {
+      half.retainAll(retried.keySet());
+      half.replaceAll(current);
+    }
     search.unsent.removeIf(List::isEmpty);
     Set<T> known = new HashSet<>();
     search.refused.forEach(refusal -> known.add(refusal.item));

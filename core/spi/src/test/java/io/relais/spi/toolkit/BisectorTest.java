@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -179,6 +180,32 @@ class BisectorTest {
         .isEqualTo(Stored.ALL);
     assertThat(write(4, _ -> Stored.ALL)).isEqualTo(new Stored(1, "old"));
     assertThat(write(4, _ -> Stored.ALL)).isEqualTo(Stored.ALL);
+  }
+
+  /// Relais reads a retried batch again, and recognizes a refused point by its identity.
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 4, 5})
+  void a_resumed_search_reports_the_objects_of_the_retried_batch(int failingRequest)
+      throws Exception {
+    record Item(int number) {}
+    var ofItems = new Bisector<Item>(10, _ -> 1, _ -> "");
+    var requestCount = new AtomicInteger();
+    Attempt<Item> server =
+        items -> {
+          if (requestCount.incrementAndGet() == failingRequest) {
+            throw new IOException("not now");
+          }
+          return items.contains(new Item(0)) ? BAD : Stored.ALL;
+        };
+    List<Item> first = numbers(4).stream().map(Item::new).toList();
+    List<Item> retried = numbers(4).stream().map(Item::new).toList();
+    List<Item> reported = new ArrayList<>();
+    assertThatThrownBy(() -> ofItems.write(1, 4, first, server, (_, _) -> {}))
+        .hasMessage("not now");
+
+    ofItems.write(1, 4, retried, server, (item, _) -> reported.add(item));
+
+    assertThat(reported).singleElement().isSameAs(retried.getFirst());
   }
 
   private static Bisector<Integer> withPartsOf(int items) {
