@@ -24,9 +24,11 @@ import java.io.IOException;
 import java.lang.module.ModuleFinder;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -47,6 +49,8 @@ class ExamplesTest {
   private static final String JDK =
       System.getenv().getOrDefault("JAVA_21_HOME", System.getProperty("java.home"));
   private static final String JAVA = JDK + "/bin/java";
+  private static final List<String> PUBLISHED_MODULES =
+      List.of("core/api", "core/spi", "dist/embedded", "dist/spring-boot-starter", "testing/junit");
 
   private Path examples = Path.of("");
   private Path repository = Path.of("");
@@ -189,6 +193,45 @@ class ExamplesTest {
                 new InetSocketAddress(
                     InetAddress.getLoopbackAddress(), Integer.parseInt(port.group(1))))
         .toList();
+  }
+
+  @Test
+  void each_published_package_begins_with_an_example_that_compiles(@TempDir Path folder)
+      throws IOException, URISyntaxException {
+    Path junit = Path.of(Test.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    List<String> classPath =
+        new ArrayList<>(List.of(examples + "/spring/target/dependency/*", junit.toString()));
+    find(repository.resolve("io/relais/relais-junit"), ".*(?<!sources|javadoc)\\.jar")
+        .forEach(jar -> classPath.add(jar.toString()));
+    List<String> javac =
+        new ArrayList<>(
+            List.of(
+                JDK + "/bin/javac",
+                "--release",
+                "21",
+                "-proc:none",
+                "-cp",
+                String.join(":", classPath)));
+    for (String module : PUBLISHED_MODULES) {
+      for (Path file :
+          find(Commands.inRepository(module + "/src/main/java"), ".*/package-info.java")) {
+        String[] blocks =
+            Files.readString(file).replaceAll("(?m)^/// ?", "").split("```(java)?\n", -1);
+        assertThat(blocks).as("the text and the example of %s", file).hasSize(3);
+        Path source = folder.resolve(file.getParent().getFileName() + ".java");
+        javac.add(Files.writeString(source, blocks[1]).toString());
+      }
+    }
+
+    run(folder, javac.toArray(String[]::new));
+
+    assertThat(find(folder, ".*/\\w+\\.class")).hasSize(6);
+  }
+
+  private static List<Path> find(Path folder, String regex) throws IOException {
+    try (Stream<Path> files = Files.walk(folder)) {
+      return files.filter(file -> file.toString().matches(regex)).toList();
+    }
   }
 
   @Test
