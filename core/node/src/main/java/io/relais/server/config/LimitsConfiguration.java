@@ -167,8 +167,8 @@ public record LimitsConfiguration(
         int connections,
     @Key(
             value =
-                "Timeout for a plugin's authenticator, authorizer or interceptor, 100 ms to 1 minute. A"
-                    + " timeout counts as a refusal.",
+                "Timeout for a plugin's authenticator, authorizer or interceptor, 100 ms to 1 minute."
+                    + " After a timeout, the client is refused or disconnected, so that it tries again.",
             defaultValue = "5s",
             setBy = SetBy.FILE)
         Duration pluginTimeout,
