@@ -79,6 +79,7 @@
     <build.folder>target</build.folder>
     <!-- The JDK to look for if Maven runs on an older Java. The checkers need exactly 25. -->
     <jdk.range>[25,26)</jdk.range>
+    <java.executable>${java.home}/bin/java</java.executable>
     <!-- Modules with a published API turn these around. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <placeholder.phase>package</placeholder.phase>
@@ -600,6 +601,16 @@
     <pluginManagement>
       <plugins>
         <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>build-helper-maven-plugin</artifactId>
+          <version>3.6.2</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.6.4</version>
+        </plugin>
+        <plugin>
           <!-- Adds the descriptor to the finished jar, because that of relais-embedded is made of many modules. -->
           <groupId>org.moditect</groupId>
           <artifactId>moditect-maven-plugin</artifactId>
@@ -709,6 +720,10 @@
       <activation>
         <jdk>(,25)</jdk>
       </activation>
+      <properties>
+        <!-- Maven finds a program without a path in the toolchain. -->
+        <java.executable>java</java.executable>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -1,6 +1,7 @@
 package io.relais.rest;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.relais.api.Items;
 import io.relais.api.Json;
 import io.relais.api.Problem;
 import io.relais.rest.Operation.Result;
@@ -24,11 +25,13 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Creates the OpenAPI 3.1 document from the operations and their records.
+/// Creates the OpenAPI 3.1 document from the operations and their records. The descriptions of the
+/// schemas are the Javadoc of those records.
 public final class OpenApi {
   private static final Pattern VALUE = Pattern.compile("\\{(\\w+)}");
   private static final String JSON = "application/json";
 
+  private final Descriptions descriptions = Descriptions.load();
   private final Map<String, Class<?>> schemas = new TreeMap<>();
   private final ArrayDeque<Class<?>> pendingTypes = new ArrayDeque<>();
 
@@ -194,6 +197,9 @@ public final class OpenApi {
         properties.putObject("items").put("type", "array").set("items", schema(type));
         properties.putObject("next").putArray("type").add("string").add("null");
         properties.putObject("missing").put("type", "array").set("items", schema(String.class));
+        properties.forEachEntry(
+            (name, property) ->
+                addDescription((ObjectNode) property, descriptions.of(Items.class, name)));
         schema.putArray("required").add("items").add("next");
       }
       case Result.Other(String type) -> addFile(type, to.putObject("content"));
@@ -254,13 +260,16 @@ public final class OpenApi {
   private ObjectNode describe(Class<?> record) {
     ObjectNode schema = Json.MAPPER.createObjectNode();
     schema.put("type", "object");
+    addDescription(schema, descriptions.of(record));
     ObjectNode properties = schema.putObject("properties");
     Map<String, Boolean> needed = new LinkedHashMap<>();
     for (RecordComponent component : record.getRecordComponents()) {
       String name = jsonName(record, component);
       ObjectNode componentSchema = schema(component.getGenericType());
       boolean nullable = isNullable(component.getAnnotatedType());
-      properties.set(name, nullable ? orNull(componentSchema) : componentSchema);
+      ObjectNode property = nullable ? orNull(componentSchema) : componentSchema;
+      addDescription(property, description(component));
+      properties.set(name, property);
       needed.put(name, !nullable);
     }
     ArrayNode required = Json.MAPPER.createArrayNode();
@@ -274,6 +283,30 @@ public final class OpenApi {
       schema.set("required", required);
     }
     return schema;
+  }
+
+  /// The description of a component. For an enum, a list of the values and their meanings follows.
+  private @Nullable String description(RecordComponent component) {
+    String description = descriptions.of(component.getDeclaringRecord(), component.getName());
+    Class<?> type = component.getType();
+    if (description == null || !type.isEnum()) {
+      return description;
+    }
+    var text = new StringBuilder(description).append('\n');
+    for (Object constant : type.getEnumConstants()) {
+      String meaning = descriptions.of(type, ((Enum<?>) constant).name());
+      if (meaning != null) {
+        text.append(
+            "\n- `%s`: %s".formatted(Json.MAPPER.convertValue(constant, String.class), meaning));
+      }
+    }
+    return text.toString().strip();
+  }
+
+  private static void addDescription(ObjectNode schema, @Nullable String description) {
+    if (description != null) {
+      schema.put("description", description);
+    }
   }
 
   private static ObjectNode orNull(ObjectNode schema) {

@@ -69,7 +69,7 @@ final class Maven {
     for (Path module : modules) {
       String now =
           poms
-              + manualStamp(module)
+              + generatorStamp(module)
               + stamp(
                   module,
                   path ->
@@ -90,9 +90,12 @@ final class Maven {
     }
   }
 
-  /// Returns the stamp of the manual's sources, which the dashboard includes although they are
-  /// outside its module. The result is empty for other modules.
-  private String manualStamp(Path module) throws IOException {
+  /// Returns the stamp of other files from which a module generates resources. The API module
+  /// extracts its own Javadoc, and the dashboard contains the manual.
+  private String generatorStamp(Path module) throws IOException {
+    if (module.endsWith("core/api")) {
+      return stamp(module.resolve("src/main/java"), _ -> false, _ -> true);
+    }
     if (!module.endsWith("admin/dashboard")) {
       return "";
     }

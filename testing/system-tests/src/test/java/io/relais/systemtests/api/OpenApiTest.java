@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -200,6 +202,58 @@ class OpenApiTest {
                   + WRITE)
           .isTrue();
     }
+  }
+
+  @Test
+  void every_schema_and_property_is_described_with_its_unit_and_the_meaning_of_null()
+      throws IOException {
+    JsonNode schemas = Json.MAPPER.readTree(Files.readString(COPY)).at("/components/schemas");
+    List<String> problems = new ArrayList<>();
+
+    schemas.forEachEntry(
+        (schemaName, schema) -> {
+          if (!schema.has("description")) {
+            problems.add(schemaName + " has no description");
+          }
+          Set<String> required = new TreeSet<>();
+          schema.path("required").forEach(name -> required.add(name.stringValue()));
+          schema
+              .get("properties")
+              .forEachEntry(
+                  (name, property) -> {
+                    String description = property.path("description").asString("");
+                    for (String word : expectedWords(name, required.contains(name))) {
+                      if (!description.toLowerCase(Locale.ROOT).contains(word)) {
+                        problems.add("%s.%s lacks '%s'".formatted(schemaName, name, word));
+                      }
+                    }
+                  });
+        });
+
+    assertThat(problems).as("add a @param to the record in core/api, then run " + WRITE).isEmpty();
+    assertThat(schemas.at("/PasswordChange/properties/new/description").asString(""))
+        .startsWith("The new password");
+    assertThat(schemas.at("/Account/properties/role/description").asString(""))
+        .contains("\n- `viewer`: Has read-only access");
+    assertThat(schemas.at("/SqlResult/description").asString(""))
+        .startsWith("The result of an `SqlQuery`.");
+  }
+
+  /// Returns the strings that the description of a property must contain. The period rules out an
+  /// empty description.
+  private static List<String> expectedWords(String property, boolean isRequired) {
+    List<String> words = new ArrayList<>(List.of("."));
+    if (!isRequired) {
+      words.add("null");
+    }
+    Map.of("bytes", "byte", "millis", "millisecond", "second", "second")
+        .forEach(
+            (part, unit) -> {
+              if (property.toLowerCase(Locale.ROOT).contains(part)) {
+                words.add(unit);
+              }
+            });
+    return words;
   }
 
   /// Validates `value` against `schema`, and adds any mismatches to `mismatches`. Supports only the
