@@ -1,5 +1,5 @@
-/// Detects full disks, damaged files, diverged replicas and slow nodes, and decides how the node
-/// reacts. Start with `HealthMonitor`.
+/// Detects full disks, damaged files and slow nodes, and decides how the node reacts. Start with
+/// `HealthMonitor`.
 ///
 /// This package is internal.
 @NullMarked

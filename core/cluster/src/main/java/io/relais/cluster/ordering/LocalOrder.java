@@ -1,7 +1,6 @@
 package io.relais.cluster.ordering;
 
 import io.relais.cluster.ClusterView;
-import io.relais.cluster.health.DiskSpace;
 import io.relais.cluster.health.SpaceReclaimer;
 import io.relais.cluster.ordering.Requests.Read;
 import io.relais.cluster.ordering.Requests.Request;

@@ -2,10 +2,8 @@ package io.relais.cluster.ordering;
 
 import io.relais.cluster.ClusterView;
 import io.relais.cluster.checkpoint.CheckpointKeeper;
-import io.relais.cluster.health.DiskSpace;
 import io.relais.cluster.health.Lag;
 import io.relais.cluster.health.LeaderLoss;
-import io.relais.cluster.health.ReplicaCheck;
 import io.relais.cluster.health.SlowNodes;
 import io.relais.cluster.health.SpaceReclaimer;
 import io.relais.cluster.log.ReplicatedLog;
@@ -25,6 +23,7 @@ import io.relais.cluster.state.EntryApplier;
 import io.relais.cluster.state.Generation;
 import io.relais.cluster.state.LogEntry;
 import io.relais.cluster.state.NodeState;
+import io.relais.cluster.state.ReplicaCheck;
 import io.relais.protocol.ReasonCode;
 import io.relais.protocol.SubscriptionFilter;
 import io.relais.runtime.Clock;

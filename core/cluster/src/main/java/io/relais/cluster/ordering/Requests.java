@@ -99,7 +99,7 @@ public final class Requests {
 
   /// Takes requests in the order of arrival, until the total size of their messages reaches
   /// `bytesMax`.
-  public void gather(Collection<Request> into, long bytesMax) {
+  void gather(Collection<Request> into, long bytesMax) {
     long bytes = 0;
     while (bytes < bytesMax) {
       List<Request> batch = arrived.poll();
@@ -203,7 +203,7 @@ public final class Requests {
   }
 
   /// A command or a read, together with its response.
-  public abstract static sealed class Request {
+  abstract static sealed class Request {
     private final LoopLane lane;
     private boolean isDeferred;
     private long pageBytes;
@@ -240,12 +240,12 @@ public final class Requests {
     }
   }
 
-  public static final class Submission extends Request {
-    public final Command command;
+  static final class Submission extends Request {
+    final Command command;
     private final Consumer<Outcome> listener;
     private final boolean awaited;
 
-    public Lane.@Nullable Series series;
+    Lane.@Nullable Series series;
 
     /// Runs on the applier's thread.
     Consumer<Outcome> applied = unused -> {};
@@ -295,7 +295,7 @@ public final class Requests {
     }
 
     @Override
-    public int bytes() {
+    int bytes() {
       return switch (command) {
         case Command.Append append -> append.message().bytes();
         case Command.RecordMessage recorded -> recorded.message().bytes();

@@ -1,6 +1,6 @@
 package io.relais.cluster.state;
 
-import io.relais.cluster.health.ReplicaCheck.Report;
+import io.relais.cluster.state.ReplicaCheck.Report;
 import io.relais.storage.ClusterFormats;
 import io.relais.storage.Command;
 import io.relais.storage.CommandCodec;

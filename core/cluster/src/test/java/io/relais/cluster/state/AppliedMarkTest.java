@@ -3,7 +3,6 @@ package io.relais.cluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.relais.cluster.health.ReplicaCheck;
 import io.relais.cluster.log.ReplicatedLog.Position;
 import io.relais.runtime.Clock;
 import io.relais.storage.ClusterFormats;

@@ -3,7 +3,7 @@ package io.relais.cluster.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.relais.cluster.health.ReplicaCheck.Report;
+import io.relais.cluster.state.ReplicaCheck.Report;
 import io.relais.storage.Command;
 import java.util.HexFormat;
 import java.util.List;

@@ -1,9 +1,8 @@
-package io.relais.cluster.health;
+package io.relais.cluster.ordering;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.relais.cluster.Lane;
-import io.relais.cluster.ordering.Requests;
 import io.relais.cluster.ordering.Requests.Request;
 import io.relais.cluster.ordering.Requests.Submission;
 import io.relais.storage.Command;

@@ -1,4 +1,4 @@
-package io.relais.cluster.health;
+package io.relais.cluster.ordering;
 
 import io.relais.cluster.Lane;
 import io.relais.cluster.ordering.Requests.Submission;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// Owner: the applier. Any thread may call [#isFull] and [#spareBytes].
 public final class DiskSpace {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSpace.class);
-  public static final Outcome FULL =
+  static final Outcome FULL =
       new Outcome.Refused(
           ReasonCode.QUOTA_EXCEEDED,
           DropReason.DISK_FULL,
@@ -34,7 +34,7 @@ public final class DiskSpace {
   private long reclaimedAt;
   private volatile boolean full;
 
-  public DiskSpace(Tables tables, long reserveBytes) {
+  DiskSpace(Tables tables, long reserveBytes) {
     this.tables = tables;
     this.reserveBytes = reserveBytes;
     poll(0, true);
@@ -55,7 +55,7 @@ public final class DiskSpace {
   ///
   /// @param isFullElsewhere whether the disk of another node is nearly full, which matters because
   ///   all nodes store the same messages
-  public boolean hasRoomFor(Submission submission, boolean isFullElsewhere) {
+  boolean hasRoomFor(Submission submission, boolean isFullElsewhere) {
     int bytes = submission.bytes();
     if (bytes == 0) {
       return true;
@@ -90,7 +90,7 @@ public final class DiskSpace {
   }
 
   /// Checks the free disk space periodically. Called between batches.
-  public void poll(long nowMillis) {
+  void poll(long nowMillis) {
     poll(nowMillis, usable - 2 * taken < reserveBytes && taken > 0);
   }
 

@@ -1,8 +1,8 @@
-package io.relais.cluster.health;
+package io.relais.cluster.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.relais.cluster.health.ReplicaCheck.Report;
+import io.relais.cluster.state.ReplicaCheck.Report;
 import io.relais.runtime.Clock;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,4 +1,4 @@
-package io.relais.cluster.health;
+package io.relais.cluster.state;
 
 import io.relais.runtime.Clock;
 import java.util.ArrayDeque;
