@@ -139,6 +139,7 @@ class FromInfluxDbTest {
   }
 
   @Test
+  @Tag("release")
   void an_export_above_256_mib_with_one_line_for_each_field_is_imported() throws IOException {
     Path export = folder.resolve("export.lp");
     String series = "meter,note=" + "x".repeat(3_000) + " ";

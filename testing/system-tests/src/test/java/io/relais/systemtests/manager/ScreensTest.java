@@ -133,6 +133,7 @@ class ScreensTest {
   }
 
   @Test
+  @Tag("release")
   void a_host_is_installed_in_french_after_a_failure_and_its_tunnel_stays_open()
       throws IOException {
     try (Hosts hosts = Hosts.start(1);

@@ -144,6 +144,7 @@ class ArchiveTest {
   }
 
   @Test
+  @Tag("release")
   void both_archives_form_a_cluster_that_serves_the_commands_and_writes_to_the_databases(
       @TempDir Path database) throws IOException {
     sh("./full certs --cluster full,small");
