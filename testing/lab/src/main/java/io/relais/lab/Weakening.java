@@ -25,8 +25,9 @@ public enum Weakening {
           "plugins/raft/RaftSettings",
           "sizes(all);",
           "sizes(all); RaftServerConfigKeys.Log.setUnsafeFlushEnabled(all, true);"),
-      new Edit("cluster/AppliedMark", "file.write(bytes, 0);", "file.size();"),
-      new Edit("cluster/DataInspection", "tablesTimeMillis <= checkpointTimeMillis", "true"),
+      new Edit("cluster/state/AppliedMark", "file.write(bytes, 0);", "file.size();"),
+      new Edit(
+          "cluster/startup/DataInspection", "tablesTimeMillis <= checkpointTimeMillis", "true"),
       new Edit(
           "plugins/raft/LogInspection",
           "stored = Math.max(stored, Math.max(expected.checkpoint(), expected.applied()));",
@@ -52,9 +53,9 @@ public enum Weakening {
       Rule.STALE,
       "partition",
       new Edit(
-          "cluster/Requests",
-          "readPage(false, question, size, answer);",
-          "readPage(true, question, size, answer);")),
+          "cluster/ordering/Requests",
+          "readPage(false, query, size, answer);",
+          "readPage(true, query, size, answer);")),
 
   /// The clients of a dead node are treated as having disconnected normally, so their wills are not
   /// published.
