@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// A lock-free token bucket that all loops share. It refills at `perSecond` tokens per second and
 /// holds at most one second of tokens, which is the maximum burst.
 ///
-/// Instead of a token count, the bucket stores `paidNanos`: the time at which its balance is zero.
-/// If that time is a second or more in the past, the bucket is full. If it is in the future, the
-/// bucket is in debt. Messages are always accepted, even if they put the bucket into debt, but
+/// Instead of a token count, the bucket stores `zeroBalanceNanos`: the time at which its balance is
+/// zero. If that time is a second or more in the past, the bucket is full. If it is in the future,
+/// the bucket is in debt. Messages are always accepted, even if they put the bucket into debt, but
 /// their connection then pauses until the refill has covered the debt. Other requests are refused
 /// if no token is available.
 ///
@@ -30,7 +30,8 @@ final class AtomicTokenBucket {
   static {
     try {
       ZERO_BALANCE_TIME =
-          MethodHandles.lookup().findVarHandle(AtomicTokenBucket.class, "paidNanos", long.class);
+          MethodHandles.lookup()
+              .findVarHandle(AtomicTokenBucket.class, "zeroBalanceNanos", long.class);
     } catch (ReflectiveOperationException e) {
       throw new ExceptionInInitializerError(e);
     }
@@ -42,7 +43,7 @@ final class AtomicTokenBucket {
   private final long prefetchTokens;
   private final long[] prefetched;
   // far in the past, so the bucket starts full
-  private volatile long paidNanos = Long.MIN_VALUE / 2;
+  private volatile long zeroBalanceNanos = Long.MIN_VALUE / 2;
 
   /// @param perSecond the refill rate in tokens per second, at least 1
   /// @param loops the number of loops that prefetch tokens, or 0 to disable prefetching
@@ -89,7 +90,7 @@ final class AtomicTokenBucket {
   long debit(long cost, long nowMillis) {
     long nowNanos = nowMillis * MILLI_NANOS;
     while (true) {
-      long before = paidNanos;
+      long before = zeroBalanceNanos;
       long after = Math.max(before, nowNanos - SECOND_NANOS) + cost;
       if (ZERO_BALANCE_TIME.compareAndSet(this, before, after)) {
         return Math.max(0, after - nowNanos);
@@ -101,7 +102,7 @@ final class AtomicTokenBucket {
   boolean tryConsume(long nowMillis) {
     long nowNanos = nowMillis * MILLI_NANOS;
     while (true) {
-      long before = paidNanos;
+      long before = zeroBalanceNanos;
       long after = Math.max(before, nowNanos - SECOND_NANOS) + refillNanos(1);
       if (after > nowNanos) {
         return false;
@@ -119,11 +120,11 @@ final class AtomicTokenBucket {
 
   /// Returns how long until the bucket is out of debt, in nanoseconds.
   long debtNanos(long nowMillis) {
-    return Math.max(0, paidNanos - nowMillis * MILLI_NANOS);
+    return Math.max(0, zeroBalanceNanos - nowMillis * MILLI_NANOS);
   }
 
   /// Whether the bucket is full, so that it can be replaced by a new bucket without any effect.
   boolean isFull(long nowMillis) {
-    return paidNanos <= nowMillis * MILLI_NANOS - SECOND_NANOS;
+    return zeroBalanceNanos <= nowMillis * MILLI_NANOS - SECOND_NANOS;
   }
 }

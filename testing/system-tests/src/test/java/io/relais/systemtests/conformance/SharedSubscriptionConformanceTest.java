@@ -88,8 +88,8 @@ class SharedSubscriptionConformanceTest {
   @Conforms("MQTT-4.8.2-3")
   void each_member_gets_at_most_its_own_qos(Clients clients) {
     String topic = clients.topic();
-    MqttSocket zero = clients.connected(MQTT_5).subscribe("$share/g/" + topic, 0);
-    MqttSocket second = clients.connected(MQTT_5).subscribe("$share/g/" + topic, 2);
+    MqttSocket atQos0 = clients.connected(MQTT_5).subscribe("$share/g/" + topic, 0);
+    MqttSocket atQos2 = clients.connected(MQTT_5).subscribe("$share/g/" + topic, 2);
     MqttSocket publisher = clients.connected(MQTT_5);
 
     for (int i = 0; i < 10; i++) {
@@ -97,14 +97,14 @@ class SharedSubscriptionConformanceTest {
     }
 
     int seen = 0;
-    for (MqttSocket member : List.of(zero, second)) {
+    for (MqttSocket member : List.of(atQos0, atQos2)) {
       String marker = clients.topic();
       member.subscribe(marker, 0);
       publisher.publish(marker, "", 0);
       for (Packet.Publish message = member.receive();
           !message.topic().equals(marker);
           message = member.receive()) {
-        assertThat(message.qos()).isEqualTo(member == zero ? 0 : 2);
+        assertThat(message.qos()).isEqualTo(member == atQos0 ? 0 : 2);
         seen++;
       }
     }
