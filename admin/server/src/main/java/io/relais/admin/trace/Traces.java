@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -220,7 +221,8 @@ public final class Traces implements AutoCloseable {
     }
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
-        String name = String.valueOf(file.getFileName()).replace(SUFFIX, "");
+        String name =
+            String.valueOf(file.getFileName()).replaceFirst(Pattern.quote(SUFFIX) + "$", "");
         if (!documents.ids().contains(id(name))) {
           Files.delete(file);
         }

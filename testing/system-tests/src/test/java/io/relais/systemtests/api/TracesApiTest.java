@@ -54,6 +54,21 @@ class TracesApiTest {
   }
 
   @Test
+  void a_trace_whose_name_contains_the_file_suffix_keeps_its_recording() throws IOException {
+    try (EmbeddedRelais relais = start();
+        Api api = Api.ready(relais)) {
+      api.post(TRACES, json("{'name': 'a.jsonl', 'clientId': 'a'}")).is(201);
+      Path orphan = Files.writeString(file("orphan"), "");
+
+      api.post(TRACES, json("{'name': 'b', 'clientId': 'b'}")).is(201);
+      Awaitility.await().atMost(TIMEOUT).until(() -> Files.notExists(orphan));
+      api.get(TRACES).is(200); // waits until the cleanup has released its lock
+
+      assertThat(file("a.jsonl")).exists();
+    }
+  }
+
+  @Test
   void a_client_can_be_traced_by_client_id_user_name_or_address() {
     try (EmbeddedRelais relais = EmbeddedRelais.start();
         Clients clients = new Clients(relais);
