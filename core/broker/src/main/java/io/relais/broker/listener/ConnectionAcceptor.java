@@ -156,7 +156,7 @@ final class ConnectionAcceptor extends ChannelInboundHandlerAdapter {
             limits.settings.name(),
             open.get());
       } else {
-        LOG.error("listener {}: cannot accept connections: {}", limits.settings.name(), cause);
+        LOG.error("listener {}: cannot accept connections", limits.settings.name(), cause);
       }
     }
     if (pausing.add(ctx)) {
