@@ -55,7 +55,7 @@ public final class Bisector<T> {
     Outcome send(List<T> items) throws IOException, InterruptedException;
   }
 
-  /// The destination's response to one request: [Stored] or [ConnectRefusedException].
+  /// The destination's response to one request: [Stored] or [Refused].
   public sealed interface Outcome {}
 
   /// The destination has accepted the request. The bisector does not send these items again.
