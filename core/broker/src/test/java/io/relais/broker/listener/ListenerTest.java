@@ -45,7 +45,8 @@ class ListenerTest {
         assertThat(started.active()).isTrue();
         assertThat(started.hasDeadline()).isFalse();
         assertThat(started.pipeline())
-            .filteredOn(name -> !name.equals("Beginning")) // removes itself immediately afterwards
+            // The initializer removes itself immediately afterwards.
+            .filteredOn(name -> !name.equals("HandshakeInitializer"))
             .containsExactly("Echo");
         assertThat(started.peer().address()).isEqualTo(client.socket().getLocalSocketAddress());
         assertThat(started.peer().secure()).isFalse();

@@ -77,7 +77,7 @@ class StartupTest {
                   case "presence" -> localPresence;
                   case "catchUp", "mustReopen" -> false;
                   case "requireNoOtherCluster", "findCluster" -> null;
-                  case "askLeader" -> record(method, leaderResponse);
+                  case "requestFromLeader" -> record(method, leaderResponse);
                   case "openLog", "openLogAsWitness" -> record(method, leaderlessLog);
                   default -> record(method, null);
                 });
@@ -117,12 +117,12 @@ class StartupTest {
     clock.advance(Duration.ofMinutes(1));
     present.put("n2", healthy("n2"));
     run(startup);
-    assertThat(events).doesNotContain("askLeader");
+    assertThat(events).doesNotContain("requestFromLeader");
 
     clock.advance(Duration.ofSeconds(10));
     run(startup);
 
-    assertThat(events).contains("askLeader");
+    assertThat(events).contains("requestFromLeader");
   }
 
   @Test
@@ -131,7 +131,7 @@ class StartupTest {
 
     run(startup(Phase.MEMBER, Verdict.Kind.DAMAGED_LOG, false));
 
-    assertThat(events).containsExactly("askLeader");
+    assertThat(events).containsExactly("requestFromLeader");
   }
 
   @Test
@@ -164,7 +164,7 @@ class StartupTest {
     present.put("n2", healthy("n2"));
     Startup startup = startup(Phase.DIFFERING);
     run(startup);
-    assertThat(events).containsExactly("openLogAsWitness", "askLeader");
+    assertThat(events).containsExactly("openLogAsWitness", "requestFromLeader");
 
     leaderResponse.complete(true);
     run(startup);
