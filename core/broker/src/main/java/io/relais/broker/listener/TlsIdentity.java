@@ -64,7 +64,7 @@ final class TlsIdentity implements TlsContexts {
       try {
         return new FileSnapshot(Contents.of(settings), List.copyOf(crl), null, crlFailure);
       } catch (IOException e) {
-        return new FileSnapshot(null, List.of(), e, crlFailure);
+        return new FileSnapshot(null, List.copyOf(crl), e, crlFailure);
       }
     }
 

@@ -163,6 +163,22 @@ class RevocationListsTest {
 
   @Test
   @Tag("modules")
+  void the_lists_stay_in_use_while_the_key_file_is_missing() throws IOException {
+    Files.writeString(crl(), CertificateAuthority.pem(ca.revoked(tomorrow, stolen)));
+
+    try (Trial trial = serve(ClientCertificate.REQUIRED)) {
+      Files.delete(file("server.key"));
+
+      await()
+          .atMost(15, SECONDS)
+          .until(() -> warnings().stream().anyMatch(text -> text.contains("old ones stay in use")));
+      assertThat(accepts(trial, good)).isTrue();
+      assertThat(accepts(trial, stolen)).isFalse();
+    }
+  }
+
+  @Test
+  @Tag("modules")
   void a_list_that_becomes_unreadable_blocks_certificates_and_is_logged_once() throws IOException {
     Files.writeString(crl(), CertificateAuthority.pem(ca.revoked(tomorrow)));
 
