@@ -188,11 +188,6 @@ final class Overlay {
         put(path.get(), environment.getOrDefault(name, ""), origin);
       } else if (inFile != null) {
         putFromFile(inFile, name, environment);
-      } else if (belongsToALaterPart(rest)) {
-        problems.add(
-            new Problem(
-                origin,
-                "belongs to a feature that this version of Relais does not have; unset it"));
       } else {
         String hint =
             Spelling.nearest(name, environmentNames())
@@ -420,10 +415,6 @@ final class Overlay {
     all.add(first);
     all.addAll(rest);
     return all;
-  }
-
-  private static boolean belongsToALaterPart(String rest) {
-    return rest.matches("(STREAMS|QUEUES)(_.*)?");
   }
 
   private List<String> environmentNames() {

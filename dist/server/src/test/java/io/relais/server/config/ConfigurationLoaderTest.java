@@ -593,8 +593,7 @@ class ConfigurationLoaderTest {
         .containsExactlyInAnyOrder(
             "environment RELAIS_LIMITS_PAYLOAD_BYTE: does not match any setting; did you mean"
                 + " RELAIS_LIMITS_PAYLOAD_BYTES?",
-            "environment RELAIS_QUEUES_JOBS: belongs to a feature that this version of Relais"
-                + " does not have; unset it");
+            "environment RELAIS_QUEUES_JOBS: does not match any setting");
     assertThat(
             ConfigurationLoader.load(
                     new Sources(null, Map.of("RELAIS_LIMIT_QUEUE_FULL", "x"), List.of(), List.of()))
