@@ -61,6 +61,16 @@ final class Mail {
     }
   }
 
+  /// Whether `address` is one of the channel's recipients.
+  static boolean isRecipient(Channel channel, String address) {
+    try {
+      return plain(InternetAddress.parse(requireNonNullElse(channel.to(), ""))).contains(address);
+    } catch (AddressException notAddresses) {
+      // The channel has been changed to another type, whose `to` is a topic or a chat ID.
+      return false;
+    }
+  }
+
   /// @return the addresses that were refused if the server accepted the e-mail for only some
   ///   recipients, or null if it accepted all
   static Notification.@Nullable Partial send(Channel to, Notification message, Duration timeout)

@@ -229,7 +229,7 @@ final class NotificationQueue {
     if (channel == null) {
       return named.contains(sentence.channel);
     }
-    return sentence.recipient == null || String.valueOf(channel.to()).contains(sentence.recipient);
+    return sentence.recipient == null || Mail.isRecipient(channel, sentence.recipient);
   }
 
   /// Returns the due notifications, grouped by [Waiting#line]. Drops notifications that are too old

@@ -198,6 +198,31 @@ class NotificationQueueTest {
     assertThat(arrived).isEqualTo(good);
   }
 
+  @ParameterizedTest
+  @CsvSource({"'Ann <ann@example.org>, bo@example.org', 1", "joann@example.org, 0"})
+  void a_retry_goes_only_to_an_address_that_the_channel_still_lists(String listed, int retries) {
+    queue =
+        new NotificationQueue(
+            store,
+            store.clock,
+            (_, message) ->
+                message.recipient() == null
+                    ? new Notification.Partial("451", List.of(), List.of("ann@example.org"))
+                    : receive(message.text()),
+            Runnable::run);
+    var channel =
+        new Channel("phone", Channel.Kind.EMAIL, "", listed, null, "", "", false, false, null);
+    add("freezer");
+
+    for (int minute = 0; minute < 10; minute++) {
+      store.clock.advance(Duration.ofMinutes(1));
+      queue.send(Map.of("phone", channel), Set.of());
+      queue.settle();
+    }
+
+    assertThat(arrived).hasSize(retries);
+  }
+
   @Test
   void a_greylisted_address_gets_the_message_later_without_delaying_other_addresses() {
     List<String> others = new ArrayList<>();
